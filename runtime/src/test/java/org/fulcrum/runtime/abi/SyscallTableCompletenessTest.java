@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +16,22 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the syscall table has a line for each call in the kernel's headers and in the running kernel. */
 class SyscallTableCompletenessTest {
     private static final int MIN_CALLS = 300;
+
+    /** Major and minor number of the newest kernel whose calls are all in the table. */
+    private static final int[] NEWEST_KERNEL = {7, 3};
+
+    /** The kernel leaves the numbers between these two unused on x86-64. */
+    private static final int LAST_OWN_NUMBER = 336;
+
+    private static final int FIRST_COMMON_NUMBER = 424;
+
     private static final Pattern DEFINE = Pattern.compile("#define __NR_(\\w+)\\s+(\\d+)");
     private static final Pattern ENTRY_POINT = Pattern.compile("\\S+ \\S __x64_sys_(\\w+)");
 
@@ -115,7 +126,35 @@ class SyscallTableCompletenessTest {
         calls.removeIf(n -> OF_OTHER_TABLES.matcher(n).matches() || ALSO_OF_OTHER_TABLES.contains(n));
         assertTrue(calls.size() > MIN_CALLS, () -> "only " + calls.size() + " calls were found");
         List<String> names = calls.stream().map(n -> RENAMED.getOrDefault(n, n)).toList();
-        assertEquals(Set.of(), missing(names), "calls without a line in syscalls.table");
+        if (isKernelNewerThanTable()) {
+            System.out.println("calls of this newer kernel that bring a program home: " + missing(names));
+        } else {
+            assertEquals(Set.of(), missing(names), "calls without a line in syscalls.table");
+        }
+    }
+
+    private static boolean isKernelNewerThanTable() {
+        int[] running = Arrays.stream(System.getProperty("os.version").split("\\D+"))
+                .limit(2)
+                .mapToInt(Integer::parseInt)
+                .toArray();
+        return Arrays.compare(running, NEWEST_KERNEL) > 0;
+    }
+
+    /** Without gaps, each call that the table lacks has a higher number, on any kernel. */
+    @Test
+    void tableHasNoGapsAndNewerCallsBringTheProgramHome() {
+        List<Integer> numbers = callsInTable().values().stream().sorted().toList();
+        assertEquals(
+                IntStream.concat(
+                                IntStream.rangeClosed(0, LAST_OWN_NUMBER),
+                                IntStream.rangeClosed(FIRST_COMMON_NUMBER, numbers.getLast()))
+                        .boxed()
+                        .toList(),
+                numbers);
+        assertEquals(
+                SyscallRule.Kind.HOME,
+                SyscallTable.builtIn().rule(numbers.getLast() + 1).kind());
     }
 
     @Test
