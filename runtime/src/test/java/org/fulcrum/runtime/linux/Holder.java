@@ -25,6 +25,7 @@ public final class Holder implements HomeProcess.CrashRecord {
     private static final long AWAY_NANOS = 5_000_000;
 
     private final Path recordFile;
+    private volatile boolean reportsSaves;
 
     Holder(Path recordFile) {
         this.recordFile = recordFile;
@@ -55,6 +56,7 @@ public final class Holder implements HomeProcess.CrashRecord {
             process.thaw(process.capture(holder), holder);
             if (round == WARM_UP_ROUNDS) {
                 System.out.println("ready");
+                holder.reportsSaves = true;
             }
         }
     }
@@ -105,6 +107,9 @@ public final class Holder implements HomeProcess.CrashRecord {
             Path newFile = recordFile.resolveSibling(recordFile.getFileName() + ".next");
             Files.write(newFile, Wire.journalImage(undo));
             Files.move(newFile, recordFile, StandardCopyOption.ATOMIC_MOVE);
+            if (reportsSaves) {
+                System.out.println("saved");
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -152,6 +152,11 @@ class HomeProcessTest {
         for (int i = 0; i < KILLS || killsDuringMove == 0 && i < MAX_KILLS; i++) {
             Process holder = startHolder(pid, record);
             assertEquals("ready", holder.inputReader().readLine());
+            // On a busy machine, the freeze alone takes longer than the delay. Every second delay therefore starts
+            // after the freeze.
+            if (i % 2 == 1) {
+                assertEquals("saved", holder.inputReader().readLine());
+            }
             TimeUnit.MICROSECONDS.sleep(random.nextInt(MAX_KILL_DELAY_MICROS));
             holder.destroyForcibly().waitFor();
             if (Files.exists(record)) {
@@ -394,6 +399,8 @@ class HomeProcessTest {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Holder.class.getName(),
