@@ -10,14 +10,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests private mappings of files, such as libraries, that a program makes or keeps while it is away. */
+/** Tests mappings of files, such as libraries, that a program makes or keeps while it is away. */
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.guest")
@@ -33,9 +35,9 @@ class MappedFilesTest {
     private static final String PROGRAM = """
             import mmap, os, sys
             maps = {}
-            def map(path):
-                with open(path) as f:
-                    maps[path] = mmap.mmap(f.fileno(), 0, mmap.MAP_PRIVATE, mmap.PROT_READ)
+            def map(path, kind=mmap.MAP_PRIVATE, mode="r"):
+                with open(path, mode) as f:
+                    maps[path] = mmap.mmap(f.fileno(), 0, kind, mmap.PROT_READ)
                 return "mapped"
             def read(path):
                 return maps[path][8192:8200].decode()
@@ -70,6 +72,10 @@ class MappedFilesTest {
         void moveTo(String node) {
             JsonObject answer = home.migrate(pid, node);
             assertTrue(answer.get("ok").getAsBoolean(), answer::toString);
+        }
+
+        int homecomings() {
+            return home.process("n1", pid).orElseThrow().get("homecomings").getAsInt();
         }
 
         String node() {
@@ -133,18 +139,103 @@ class MappedFilesTest {
     }
 
     @Test
-    void programComesHomeToMapAFileThatItsHostLacks() throws IOException {
-        write("n1", "/tmp/only-at-home", OLD);
+    void fileThatTheHostLacksIsCopiedFromHome() throws IOException {
+        write("n1", "/tmp/only-at-home", OLD.repeat(50) + "end");
+        write("n1", "/tmp/whole-parts", "old text".repeat(65_536));
         write("n2", "/tmp/other", NEW);
         write("n1", "/tmp/other", OLD);
         try (Program program = new Program()) {
-            for (String file : new String[] {"/tmp/only-at-home", "/tmp/other"}) {
-                program.moveTo("n2");
+            program.moveTo("n2");
+            for (String file : List.of("/tmp/only-at-home", "/tmp/whole-parts", "/tmp/other")) {
                 assertEquals("mapped", program.evaluate("map('" + file + "')"));
-                Waits.until(
-                        "the program is at home", TIMEOUT, () -> program.node().equals("n1"));
                 assertEquals("old text", program.evaluate("read('" + file + "')"));
             }
+            assertEquals(0, program.homecomings());
+            for (String node : List.of("n3", "n1")) {
+                program.moveTo(node);
+                assertEquals("True", program.evaluate("all(maps[p][:] == open(p, 'rb').read() for p in maps)"));
+            }
+        }
+    }
+
+    @Test
+    void libraryThatTheHostLacksRunsThere() throws IOException {
+        lab.exec("n1", "sh", "-c", "mkdir /tmp/lib && cp /usr/lib/python3*/lib-dynload/_decimal.* /tmp/lib")
+                .requireSuccess();
+        try (Program program = new Program()) {
+            program.moveTo("n2");
+            assertTrue(program.evaluate("sys.path.insert(0, '/tmp/lib') or __import__('_decimal').__file__")
+                    .startsWith("/tmp/lib/"));
+            assertEquals("1.414213562373095048801688724", program.evaluate("__import__('_decimal').Decimal(2).sqrt()"));
+            assertEquals(0, program.homecomings());
+        }
+    }
+
+    @Test
+    void programComesHomeForALargeCopyAndForAFileThatItMayWrite() throws IOException {
+        write("n1", "/tmp/large", OLD);
+        write("n1", "/tmp/writable", OLD);
+        lab.exec("n1", "truncate", "-s", "65M", "/tmp/large").requireSuccess();
+        for (String call : List.of("map('/tmp/large')", "map('/tmp/writable', mmap.MAP_SHARED, 'r+')")) {
+            try (Program program = new Program()) {
+                program.moveTo("n2");
+                assertEquals("mapped", program.evaluate(call));
+                Waits.until(
+                        "the program is at home", TIMEOUT, () -> program.node().equals("n1"));
+                assertEquals("old text", program.evaluate("read(*maps)"));
+            }
+        }
+    }
+
+    @Test
+    void sharedMappingStaysAwayUntilTheFileIsWritten() throws IOException {
+        write("n1", "/tmp/shared", OLD);
+        try (Program program = new Program()) {
+            program.moveTo("n2");
+            assertEquals("mapped", program.evaluate("map('/tmp/shared', mmap.MAP_SHARED)"));
+            assertEquals("old text", program.evaluate("read('/tmp/shared')"));
+            assertEquals(0, program.homecomings());
+            Files.writeString(home.file("/tmp/shared"), NEW, StandardOpenOption.WRITE);
+            assertEquals("new text", program.evaluate("read('/tmp/shared')"));
+        }
+    }
+
+    /** The kernel gives the new memory the addresses of the file, which the deputy still has mapped. */
+    @Test
+    void memoryAtTheAddressOfAnUnmappedFileKeepsItsContents() throws IOException {
+        write("n1", "/tmp/unmapped", OLD);
+        try (Program program = new Program()) {
+            program.moveTo("n2");
+            assertEquals("mapped", program.evaluate("map('/tmp/unmapped', mmap.MAP_SHARED)"));
+            assertEquals(
+                    "None",
+                    program.evaluate(
+                            "maps['/tmp/unmapped'].close() or maps.update(zeros=mmap.mmap(-1, 16000, mmap.MAP_PRIVATE, 1))"));
+            program.moveTo("n1");
+            assertEquals("False", program.evaluate("any(maps['zeros'][:])"));
+        }
+    }
+
+    /** The nodes n1 and n2 have separate copies of the file, which only their hashes show to be equal. */
+    @Test
+    void estimateIncludesOnlyFilesThatTheTargetLacks() throws IOException {
+        String text = OLD.repeat(1000);
+        write("n1", "/tmp/data", text);
+        write("n2", "/tmp/data", text);
+        try (Program program = new Program()) {
+            assertEquals("mapped", program.evaluate("map('/tmp/data')"));
+            JsonObject verdict = home.explain(program.pid, "n3");
+            assertTrue(verdict.get("estimatedBytes").getAsLong() > text.length(), verdict::toString);
+            assertTrue(verdict.toString().contains("missing-files"), verdict::toString);
+            Waits.until(
+                    "both nodes have hashed the file",
+                    Duration.ofSeconds(90),
+                    () -> home.explain(program.pid, "n2").get("estimatedBytes").getAsLong() < text.length());
+            program.moveTo("n2");
+            assertEquals(
+                    0,
+                    lab.exec("n2", "sh", "-c", "grep -q /tmp/data /proc/[0-9]*/maps")
+                            .status());
         }
     }
 }

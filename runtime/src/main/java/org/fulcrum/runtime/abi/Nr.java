@@ -436,6 +436,9 @@ public final class Nr {
     /** gettimeofday(2). */
     public static final int GETTIMEOFDAY = 96;
 
+    /** statfs(2). */
+    public static final int STATFS = 137;
+
     /** time(2). */
     public static final int TIME = 201;
 

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.cluster;
 
+import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
@@ -11,6 +12,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
 
 /**
  * A control message between two members of the cluster. {@link WireTable} assigns each type of message its number on
@@ -73,6 +75,12 @@ public sealed interface ControlMessage {
      * the place.
      */
     record ReserveQuestion(long id, Reservation.Request request) implements Question {}
+
+    /** Asks whether the receiver has these files. */
+    record FilesQuestion(long id, List<FileIdentity> files) implements Question {}
+
+    /** Answer to {@link FilesQuestion}: one result per file, in the same order. */
+    record FilesAnswer(long id, List<FileIdentity.Match> matches) implements Answer {}
 
     /** Asks the receiver where a mailbox is. */
     record MailQuestion(long id, MailboxQuery query) implements Question {}

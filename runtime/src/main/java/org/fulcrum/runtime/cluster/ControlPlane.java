@@ -24,6 +24,7 @@ import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.jgroups.Address;
 import org.jgroups.util.UUID;
 import org.slf4j.Logger;
@@ -310,9 +311,8 @@ public final class ControlPlane implements Peers, AutoCloseable {
         return ask(
                 home,
                 id -> new ControlMessage.ExplainQuestion(id, uid, pid, destination),
-                answer -> answer instanceof ControlMessage.ExplainAnswer explained
-                        ? Optional.of(explained.verdict())
-                        : Optional.empty());
+                ControlMessage.ExplainAnswer.class,
+                ControlMessage.ExplainAnswer::verdict);
     }
 
     /** Orders a move at the home node of a process. The future fails with {@link OperatorException}. */
@@ -320,9 +320,8 @@ public final class ControlPlane implements Peers, AutoCloseable {
         return ask(
                 home,
                 id -> new ControlMessage.MoveQuestion(id, uid, pid, destination, order),
-                answer -> answer instanceof ControlMessage.MoveEnded ended
-                        ? Optional.of(ended.result())
-                        : Optional.empty());
+                ControlMessage.MoveEnded.class,
+                ControlMessage.MoveEnded::result);
     }
 
     /** Changes the terms of a process at its home node. The future fails with {@link OperatorException}. */
@@ -330,9 +329,8 @@ public final class ControlPlane implements Peers, AutoCloseable {
         return ask(
                 home,
                 id -> new ControlMessage.TermsQuestion(id, uid, pid, change),
-                answer -> answer instanceof ControlMessage.TermsAnswer termed
-                        ? Optional.of(termed.terms())
-                        : Optional.empty());
+                ControlMessage.TermsAnswer.class,
+                ControlMessage.TermsAnswer::terms);
     }
 
     /**
@@ -343,9 +341,8 @@ public final class ControlPlane implements Peers, AutoCloseable {
         return ask(
                 node,
                 id -> new ControlMessage.AvailabilityQuestion(id, uid, order, reason, by),
-                answer -> answer instanceof ControlMessage.AvailabilityAnswer stands
-                        ? Optional.of(stands.availability())
-                        : Optional.empty());
+                ControlMessage.AvailabilityAnswer.class,
+                ControlMessage.AvailabilityAnswer::availability);
     }
 
     /**
@@ -355,9 +352,8 @@ public final class ControlPlane implements Peers, AutoCloseable {
         return ask(
                 node,
                 id -> new ControlMessage.PlanQuestion(id, uid),
-                answer -> answer instanceof ControlMessage.PlanAnswer planned
-                        ? Optional.of(planned.plan())
-                        : Optional.empty());
+                ControlMessage.PlanAnswer.class,
+                ControlMessage.PlanAnswer::plan);
     }
 
     @Override
@@ -365,9 +361,8 @@ public final class ControlPlane implements Peers, AutoCloseable {
         CompletableFuture<Reservation.Reply> reply = ask(
                 node,
                 id -> new ControlMessage.ReserveQuestion(id, request),
-                answer -> answer instanceof ControlMessage.ReserveAnswer reserved
-                        ? Optional.of(reserved.reply())
-                        : Optional.empty());
+                ControlMessage.ReserveAnswer.class,
+                ControlMessage.ReserveAnswer::reply);
         return OpenQuestions.await(node, reply);
     }
 
@@ -378,15 +373,21 @@ public final class ControlPlane implements Peers, AutoCloseable {
                 ask(
                         node,
                         id -> new ControlMessage.MailQuestion(id, query),
-                        answer -> answer instanceof ControlMessage.MailAnswer placed
-                                ? Optional.of(placed.location())
-                                : Optional.empty()));
+                        ControlMessage.MailAnswer.class,
+                        ControlMessage.MailAnswer::location));
     }
 
-    private <T> CompletableFuture<T> ask(
-            String node,
-            LongFunction<ControlMessage.Question> question,
-            Function<ControlMessage.Answer, Optional<T>> reader) {
+    @Override
+    public CompletableFuture<List<FileIdentity.Match>> compareFiles(String node, List<FileIdentity> files) {
+        return ask(
+                node,
+                id -> new ControlMessage.FilesQuestion(id, files),
+                ControlMessage.FilesAnswer.class,
+                ControlMessage.FilesAnswer::matches);
+    }
+
+    private <A extends ControlMessage.Answer, T> CompletableFuture<T> ask(
+            String node, LongFunction<ControlMessage.Question> question, Class<A> answerType, Function<A, T> reader) {
         try {
             Address address = directory
                     .address(node)
@@ -403,10 +404,10 @@ public final class ControlPlane implements Peers, AutoCloseable {
             OpenQuestions.OpenQuestion pending = openQuestions.create(node, question);
             group.join().sendTo(address, pending.question());
             return pending.finalAnswer()
-                    .thenCompose(answer -> reader.apply(answer)
-                            .map(CompletableFuture::completedFuture)
-                            .orElseGet(() -> CompletableFuture.failedFuture(new OperatorException(
-                                    "wrong-answer", "node " + node + " sent an answer of the wrong type"))));
+                    .thenCompose(answer -> answerType.isInstance(answer)
+                            ? CompletableFuture.completedFuture(reader.apply(answerType.cast(answer)))
+                            : CompletableFuture.failedFuture(new OperatorException(
+                                    "wrong-answer", "node " + node + " sent an answer of the wrong type")));
         } catch (OperatorException refused) {
             return CompletableFuture.failedFuture(refused);
         } catch (WireException notSent) {

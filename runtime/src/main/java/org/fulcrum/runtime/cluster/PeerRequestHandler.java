@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.cluster;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.Destination;
@@ -13,6 +14,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
 
 /** Answers the questions and orders of other members. The methods run on virtual threads and may block. */
 public interface PeerRequestHandler {
@@ -42,6 +44,12 @@ public interface PeerRequestHandler {
      * place.
      */
     Reservation.Reply reserve(Reservation.Request request) throws OperatorException;
+
+    /** Compares files of another node with this node's files. Returns one result per file, in the same order. */
+    List<FileIdentity.Match> compareFiles(List<FileIdentity> files) throws OperatorException;
+
+    /** Returns whether this node accepts guests of another site now. */
+    boolean acceptsGuestsOf(String site);
 
     /** Returns where a mailbox is, as far as this node knows. */
     MailboxLocation findMailbox(MailboxQuery query) throws OperatorException;

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.cluster;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.Destination;
@@ -13,6 +14,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
 
 /**
  * Refuses all requests with the same error.
@@ -51,6 +53,16 @@ record RefusingRequestHandler(String code, String text) implements PeerRequestHa
     @Override
     public Reservation.Reply reserve(Reservation.Request request) throws OperatorException {
         throw refusal();
+    }
+
+    @Override
+    public List<FileIdentity.Match> compareFiles(List<FileIdentity> files) throws OperatorException {
+        throw refusal();
+    }
+
+    @Override
+    public boolean acceptsGuestsOf(String site) {
+        return false;
     }
 
     @Override

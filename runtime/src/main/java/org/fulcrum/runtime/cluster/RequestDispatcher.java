@@ -81,6 +81,10 @@ final class RequestDispatcher {
                             from,
                             new ControlMessage.ReserveAnswer(id, handler.get().reserve(q.request())));
                 case ControlMessage.MoveQuestion q -> move(from, q);
+                case ControlMessage.FilesQuestion q ->
+                    reply.accept(
+                            from,
+                            new ControlMessage.FilesAnswer(id, handler.get().compareFiles(q.files())));
                 case ControlMessage.AvailabilityQuestion q ->
                     reply.accept(
                             from,
@@ -109,7 +113,8 @@ final class RequestDispatcher {
     /**
      * Refuses questions that members of another site may not ask. They may ask whether this node accepts a process of
      * their site. They may examine and move processes of this node that run at their site. They may ask for a mailbox
-     * if {@link PeerRequestHandler#mayAskForMailbox} allows this. Everything else is refused.
+     * if {@link PeerRequestHandler#mayAskForMailbox} allows this. They may compare files if this node accepts their
+     * guests. Everything else is refused.
      */
     private void checkAllowed(String site, ControlMessage.Question question) throws OperatorException {
         boolean allowed = switch (question) {
@@ -118,6 +123,7 @@ final class RequestDispatcher {
             case ControlMessage.MoveQuestion q -> runsAt(site, q.pid());
             case ControlMessage.AvailabilityQuestion q -> false;
             case ControlMessage.PlanQuestion q -> false;
+            case ControlMessage.FilesQuestion q -> handler.get().acceptsGuestsOf(site);
             case ControlMessage.MailQuestion q -> handler.get().mayAskForMailbox(site, q.query());
             case ControlMessage.TermsQuestion q -> false;
         };

@@ -44,6 +44,8 @@ final class WireTable {
         kryo.register(ControlMessage.TermsAnswer.class, termsAnswer(), 27);
         kryo.register(ControlMessage.MailQuestion.class, mailQuestion(), 28);
         kryo.register(ControlMessage.MailAnswer.class, mailAnswer(), 29);
+        kryo.register(ControlMessage.FilesQuestion.class, FileLayouts.question(), 30);
+        kryo.register(ControlMessage.FilesAnswer.class, FileLayouts.answer(), 31);
         return kryo;
     }
 

@@ -10,6 +10,7 @@ import org.fulcrum.runtime.linux.Clocks;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Notifications;
 import org.fulcrum.runtime.linux.Vessel;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
@@ -98,8 +99,8 @@ final class BodyConstruction {
             return;
         }
         List<String> missing = p.files().stream()
-                .filter(f -> !host.hasFile(f))
-                .map(Wire.FileIdentity::path)
+                .filter(f -> host.hashes().compare(f) != FileIdentity.Match.SAME)
+                .map(FileIdentity::path)
                 .toList();
         epoch = p.epoch();
         command.answer(

@@ -1,25 +1,32 @@
 package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
-import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.LongSupplier;
+import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.BodyMappings;
+import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.Kernel;
 import org.fulcrum.runtime.platform.CallLayout;
+import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Wire;
 
 /**
  * Maps files for a program that runs on this node. The descriptor of the file is on the home node. So the home node
  * maps the file into the deputy, at the same address, and sends the identity of the file. If this node has the same
- * file, the body maps it. Otherwise, the program returns to its home node.
+ * file, the body maps it. Otherwise, the contents are copied from the home node into private memory, up to 64 MiB per
+ * mapping.
  *
- * <p>Only private mappings are made here, for example those of libraries. Through a shared mapping, the program could
- * see or make changes that must reach other programs. Thread-safe.
+ * <p>The program returns to its home node for a larger copy, and for a shared mapping of a file that may be written.
+ * Thread-safe.
  */
 final class FileMappings {
+    private static final long MAX_COPY_BYTES = 64L << 20;
+    private static final long PAGE_BYTES = 4096;
+    private static final int MAP_SHARED = 1;
     private static final int MAP_PRIVATE = 2;
     private static final int MAP_FIXED = 0x10;
     private static final int MAP_32BIT = 0x40;
@@ -37,24 +44,25 @@ final class FileMappings {
     private final Body body;
     private final BodyMappings mappings;
     private final CommandQueue commands;
-    private final Predicate<Wire.FileIdentity> hasFile;
+    private final FileHashes hashes;
 
     /**
      * Creates the mappings of one body.
      *
-     * @param hasFile tests whether this node has the same file
+     * @param hashes tests whether this node has the same file
      */
-    FileMappings(BodyContext context, CommandQueue commands, Predicate<Wire.FileIdentity> hasFile) {
+    FileMappings(BodyContext context, CommandQueue commands, FileHashes hashes) {
         this.context = context;
         body = context.body();
         mappings = new BodyMappings(body);
         this.commands = commands;
-        this.hasFile = hasFile;
+        this.hashes = hashes;
     }
 
-    /** Returns whether a call maps a file privately. */
+    /** Returns whether a call maps a file privately or only for reading. */
     static boolean canMap(int nr, long[] arguments) {
-        return nr == Nr.MMAP && (arguments[3] & KIND_BITS) == MAP_PRIVATE;
+        long kind = arguments[3] & KIND_BITS;
+        return nr == Nr.MMAP && (kind == MAP_PRIVATE || kind == MAP_SHARED && (arguments[2] & Vma.WRITE) == 0);
     }
 
     /** Starts the call: reserves an address, and asks the home node to map the file. */
@@ -67,41 +75,87 @@ final class FileMappings {
                 return;
             }
             arguments[0] = address;
-            RequestFrame frame = new RequestFrame(body.localPid());
-            frame.begin(arguments);
-            long length = frame.finish(call.homeTid(), CallLayout.MAP_FILE);
-            long sequence = context.pendingCalls().register(call.withArguments(arguments));
-            context.home().sendCall(sequence, frame.memory(), (int) length);
+            send(call.withArguments(arguments), CallLayout.MAP_FILE, arguments);
         });
     }
 
+    private void send(PendingCall call, int pseudoCall, long[] arguments) throws IOException {
+        RequestFrame frame = new RequestFrame(body.localPid());
+        frame.begin(arguments);
+        long length = frame.finish(call.homeTid(), pseudoCall);
+        context.home().sendCall(context.pendingCalls().register(call), frame.memory(), (int) length);
+    }
+
     /**
-     * Completes the call after the answer of the home node.
+     * Continues the call after an answer of the home node.
      *
-     * @param result 0 or a negative errno
-     * @param file identity of the file; empty if the home node cannot tell it
+     * @param flags result flags of {@link CallLayout}
+     * @param buffer the only buffer of the answer; empty if there is none
      */
-    void complete(PendingCall call, long result, Optional<Wire.FileIdentity> file) {
+    void handleResult(PendingCall call, long result, int flags, byte[] buffer) {
         commands.runInParallel("mapping of a file", context.home().stream(), () -> {
-            boolean available = result == 0 && file.isPresent() && hasFile.test(file.get());
-            answer(call, body.tracer().call(() -> {
-                long mapped = context.residency().isFrozen() ? STOPPED : result < 0 ? result : UNAVAILABLE;
-                if (mapped == UNAVAILABLE && available) {
-                    mapped = mappings.mapFile(file.get().path(), call.arguments());
-                    mapped = Kernel.failed(mapped) ? UNAVAILABLE : mapped;
-                }
-                if (mapped < 0) {
-                    release(call.arguments());
-                }
-                return mapped;
-            }));
+            if ((flags & CallLayout.MAPPED_FILE) != 0) {
+                mapOrCopy(call, Wire.fileIdentity(new FrameReader(buffer)));
+            } else if ((flags & CallLayout.MAPPING_PART) != 0) {
+                storePart(call, result, buffer);
+            } else {
+                finish(call, result < 0 ? result : UNAVAILABLE);
+            }
         });
+    }
+
+    private void mapOrCopy(PendingCall call, FileIdentity file) throws IOException {
+        long[] arguments = call.arguments();
+        FileIdentity.Match match = hashes.compare(file);
+        long mapped =
+                match == FileIdentity.Match.SAME ? change(() -> mappings.mapFile(file.path(), arguments)) : UNAVAILABLE;
+        if (mapped == UNAVAILABLE && arguments[1] <= MAX_COPY_BYTES) {
+            mapped = change(() -> mappings.mapMemory(arguments));
+            if (mapped >= 0) {
+                requestPart(call, 0, match == FileIdentity.Match.UNDECIDED);
+                return;
+            }
+        }
+        finish(call, mapped);
+    }
+
+    private void requestPart(PendingCall call, long offset, boolean needsHash) throws IOException {
+        long[] arguments = call.arguments().clone();
+        arguments[1] = Math.ceilDiv(arguments[1], PAGE_BYTES) * PAGE_BYTES;
+        arguments[2] = offset;
+        arguments[3] = needsHash ? 1 : 0;
+        send(call.forNewRequest(call.outs()), CallLayout.READ_MAPPING, arguments);
+    }
+
+    private void storePart(PendingCall call, long offset, byte[] part) throws IOException {
+        long stored = change(() -> mappings.write(call.arguments()[0] + offset, part));
+        if (stored < 0) {
+            finish(call, stored);
+        } else if (part.length == CallLayout.MAPPING_PART_BYTES) {
+            requestPart(call, offset + part.length, false);
+        } else {
+            finish(call, change(() -> mappings.protect(call.arguments())));
+        }
+    }
+
+    /** Changes the body's memory on the tracer thread. Returns the result, {@link #STOPPED} or {@link #UNAVAILABLE}. */
+    private long change(LongSupplier step) {
+        long result = body.tracer().call(() -> context.residency().isFrozen() ? STOPPED : step.getAsLong());
+        return Kernel.failed(result) ? UNAVAILABLE : result;
+    }
+
+    /** Answers a call that has reserved addresses. After a failure, releases these addresses. */
+    private void finish(PendingCall call, long result) throws IOException {
+        if (result < 0) {
+            body.tracer().run(() -> release(call.arguments()));
+        }
+        answer(call, result < 0 && context.residency().isFrozen() ? STOPPED : result);
     }
 
     private void answer(PendingCall call, long result) throws IOException {
         if (result == STOPPED) {
             context.pendingCalls().answerRestart(call.hostTid(), call.notification(), -Errno.ERESTARTNOINTR);
-        } else if (result == UNAVAILABLE || result == -Errno.ENOSYS) { // ENOSYS: the home node is older
+        } else if (result == UNAVAILABLE || result == -Errno.ENOSYS) { // ENOSYS: the home node cannot help
             context.returnForCall(call.hostTid(), call.notification(), "mmap");
         } else {
             context.notifications().answer(call.notification(), result);

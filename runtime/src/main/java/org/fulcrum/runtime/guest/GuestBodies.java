@@ -16,7 +16,6 @@ import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.MissingFiles;
 import org.fulcrum.runtime.wire.StreamServer;
-import org.fulcrum.runtime.wire.Wire;
 
 /** All bodies that this node hosts. Thread-safe. */
 public final class GuestBodies implements AutoCloseable {
@@ -93,12 +92,8 @@ public final class GuestBodies implements AutoCloseable {
         return vesselProgram;
     }
 
-    /** Returns whether this node has a file with the same path and the same contents. */
-    boolean hasFile(Wire.FileIdentity file) {
-        return hashes.of(file.path())
-                .map(localFile ->
-                        localFile.size() == file.size() && localFile.hash().equals(file.hash()))
-                .orElse(false);
+    FileHashes hashes() {
+        return hashes;
     }
 
     String expectPages(Consumer<FrameStream> acceptor) {

@@ -155,7 +155,7 @@ public final class GuestBody {
                 meter,
                 exitReport);
         startSession(
-                Session.create(context, commands, construction.mail(), image.image(), sent.usage(), host::hasFile));
+                Session.create(context, commands, construction.mail(), image.image(), sent.usage(), host.hashes()));
         command.answer(Frames.READY, new byte[0]);
     }
 

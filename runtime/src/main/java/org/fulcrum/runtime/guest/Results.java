@@ -3,8 +3,6 @@ package org.fulcrum.runtime.guest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Optional;
-import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SyscallRule.Kind;
@@ -14,7 +12,6 @@ import org.fulcrum.runtime.linux.RemainingTimeout;
 import org.fulcrum.runtime.linux.RemoteMemory;
 import org.fulcrum.runtime.linux.Signals;
 import org.fulcrum.runtime.platform.CallLayout;
-import org.fulcrum.runtime.wire.Wire;
 
 /**
  * Handles results of calls from the stream: copies their output into the body's memory and answers the waiting threads.
@@ -89,12 +86,8 @@ final class Results {
             return;
         }
         if (call.nr() == Nr.MMAP) {
-            fileMappings.complete(
-                    call,
-                    result,
-                    (flags & CallLayout.MAPPED_FILE) != 0
-                            ? Optional.of(Wire.fileIdentity(new FrameReader(firstBuffer(stream))))
-                            : Optional.empty());
+            fileMappings.handleResult(
+                    call, result, flags, flagsAndCount >>> 32 == 0 ? new byte[0] : firstBuffer(stream));
             return;
         }
         if ((flags & CallLayout.DEPUTY_FILE) != 0) {

@@ -7,7 +7,6 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.Epoll;
-import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
 import org.fulcrum.runtime.platform.CallLayout;
@@ -38,7 +37,7 @@ final class CallService implements AutoCloseable {
     /**
      * Creates the service for one stream.
      *
-     * @param hashes identifies the files that the program maps
+     * @param files identifies and protects the files that the program maps
      * @param epoll waits for the results of mirrors
      * @param calls counts the executed calls
      * @param fileSizeLimit the deputy's RLIMIT_FSIZE, or -1 if there is none
@@ -50,7 +49,7 @@ final class CallService implements AutoCloseable {
             BorrowedDescriptors borrowedDescriptors,
             Readiness readiness,
             SignalfdSignals signalfdSignals,
-            FileHashes hashes,
+            FileServices files,
             Epoll epoll,
             AtomicLong calls,
             long fileSizeLimit) {
@@ -64,7 +63,7 @@ final class CallService implements AutoCloseable {
         this.fileSizeLimit = fileSizeLimit;
         ownDescriptors = new OwnDescriptors(deputy);
         results = new ResultWriter(stream, deputy.mirrors(), store, readiness, signalfdSignals);
-        mappedFiles = new MappedFiles(deputy.mirrors(), hashes, results);
+        mappedFiles = new MappedFiles(deputy.mirrors(), files, results);
         mirrorCalls = new MirrorCalls(deputy.mirrors(), results);
         borrowedCalls = new BorrowedCalls(borrowedDescriptors, results, fileSizeLimit);
         borrowedPolls = new BorrowedPolls(borrowedDescriptors, results, readiness);
@@ -106,6 +105,7 @@ final class CallService implements AutoCloseable {
                 }
             }
             case CallLayout.MAP_FILE -> mappedFiles.map(call);
+            case CallLayout.READ_MAPPING -> mappedFiles.readPart(call);
             default -> {
                 if (deputy.mirrors().of(call.tid()) == null) {
                     // This thread does not exist, so there is also no memory for the buffers of its call.

@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.Epoll;
-import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.SignalInfo;
 import org.fulcrum.runtime.linux.SignalLog;
@@ -66,7 +65,7 @@ public final class DeputyLoop {
     private final Readiness readiness = new Readiness();
     private final SignalfdSignals signalfdSignals;
     private final ResultStore store;
-    private final FileHashes hashes;
+    private final FileServices files;
     private final SignalRelay signalRelay;
     private final Thread thread;
     private volatile Link link;
@@ -84,7 +83,7 @@ public final class DeputyLoop {
      * @param calls counts the executed calls
      * @param fileSizeLimit the deputy's RLIMIT_FSIZE, or -1 if there is none
      * @param store stores the last result of each thread; the loop closes the store when it ends
-     * @param hashes identifies the files that the program maps
+     * @param files identifies and protects the files that the program maps
      */
     public DeputyLoop(
             Deputy deputy,
@@ -94,10 +93,10 @@ public final class DeputyLoop {
             AtomicLong calls,
             long fileSizeLimit,
             ResultStore store,
-            FileHashes hashes) {
+            FileServices files) {
         this.deputy = deputy;
         this.store = store;
-        this.hashes = hashes;
+        this.files = files;
         this.calls = calls;
         borrowedDescriptors =
                 new BorrowedDescriptors(deputy.pidfd(), deputy.mirrors().pid());
@@ -134,7 +133,7 @@ public final class DeputyLoop {
                         borrowedDescriptors,
                         readiness,
                         signalfdSignals,
-                        hashes,
+                        files,
                         epoll,
                         calls,
                         fileSizeLimit));

@@ -1,16 +1,22 @@
 package org.fulcrum.runtime.home;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.Kernel;
 import org.fulcrum.runtime.linux.Mirrors;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.ProcessMemoryFile;
 import org.fulcrum.runtime.platform.CallLayout;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.MissingFiles;
 import org.fulcrum.runtime.wire.Wire;
@@ -29,18 +35,18 @@ final class MappedFiles {
     private static final long MAP_FIXED_NOREPLACE = 0x10_0000;
 
     private final Mirrors mirrors;
-    private final FileHashes hashes;
+    private final FileServices files;
     private final ResultWriter results;
 
-    MappedFiles(Mirrors mirrors, FileHashes hashes, ResultWriter results) {
+    MappedFiles(Mirrors mirrors, FileServices files, ResultWriter results) {
         this.mirrors = mirrors;
-        this.hashes = hashes;
+        this.files = files;
         this.results = results;
     }
 
     /**
-     * Maps a file, and sends its identity to the host. If another node cannot have the same file, sends the result 0
-     * without an identity. A repeated call has the same effect as the first one.
+     * Maps a file, and sends its identity to the host. If the mapping works only at home, sends the result 0 without an
+     * identity. A repeated call has the same effect as the first one.
      */
     void map(CallRequest call) throws IOException {
         Mirror mirror = mirrors.of(call.tid());
@@ -51,12 +57,14 @@ final class MappedFiles {
         }
         arguments[3] = arguments[3] & ~(LOADING_FLAGS | MAP_FIXED_NOREPLACE) | MAP_FIXED;
         long mapped = mirrors.call(mirror, Nr.MMAP, arguments);
-        List<Wire.FileIdentity> files = Kernel.failed(mapped) ? List.of() : identity(mapped);
-        if (files.isEmpty()) {
+        Optional<Vma> mapping = Kernel.failed(mapped) ? Optional.empty() : mappingAt(mapped);
+        if (mapping.isEmpty() || !worksAway(mapping.get(), call)) {
             results.send(call, Math.min(0, mapped));
             return;
         }
-        byte[] identity = Wire.fileIdentity(files.getFirst());
+        byte[] identity = Wire.fileIdentity(MissingFiles.identities(List.of(mapping.get()), files.hashes()).stream()
+                .findFirst()
+                .orElse(FileIdentity.UNNAMED));
         NativeMemory bytes = new NativeMemory(identity.length);
         bytes.put(0, identity, 0, identity.length);
         results.begin(call);
@@ -64,10 +72,61 @@ final class MappedFiles {
         results.send(call.sequence(), 0, CallLayout.MAPPED_FILE);
     }
 
-    private List<Wire.FileIdentity> identity(long address) throws IOException {
-        List<Vma> mapped = ProcFs.mappings(mirrors.pid()).stream()
+    /**
+     * Returns whether a copy of the file is as good as the file. A shared mapping requires that nobody writes the file.
+     */
+    private boolean worksAway(Vma mapping, CallRequest call) {
+        Path descriptor = descriptor(call);
+        if (!mapping.fileBacked() || !Files.isRegularFile(descriptor)) {
+            return false;
+        }
+        return !mapping.shared()
+                || mapping.isReadOnlySharedFile()
+                        && !mapping.deleted()
+                        && !isWritable(descriptor)
+                        && files.preventWrites().test(mapping);
+    }
+
+    private Path descriptor(CallRequest call) {
+        return Path.of("/proc/" + call.tid() + "/fd/" + (int) call.argument(4));
+    }
+
+    /**
+     * Returns whether a descriptor is open for writing, or closed. The permissions of its link show its access mode.
+     */
+    private static boolean isWritable(Path descriptor) {
+        try {
+            return Files.getPosixFilePermissions(descriptor, LinkOption.NOFOLLOW_LINKS)
+                    .contains(PosixFilePermission.OWNER_WRITE);
+        } catch (IOException closed) {
+            return true;
+        }
+    }
+
+    /** Sends a part of a mapping to a host that lacks the file ({@link CallLayout#READ_MAPPING}). */
+    void readPart(CallRequest call) throws IOException {
+        long address = call.argument(0);
+        long offset = call.argument(2);
+        if (call.argument(3) != 0) {
+            mappingAt(address).ifPresent(mapping -> files.hashes().requestHash(mapping.path()));
+        }
+        long available = Math.min(call.argument(1), descriptor(call).toFile().length() - call.argument(5));
+        if (mirrors.of(call.tid()) == null || available <= 0) {
+            results.send(call, -Errno.ENOSYS);
+            return;
+        }
+        int length = Math.clamp(available - offset, 0, CallLayout.MAPPING_PART_BYTES);
+        results.begin(call);
+        if (ProcessMemoryFile.read(mirrors.pid(), address + offset, results.addOut(length), length) == length) {
+            results.send(call.sequence(), offset, CallLayout.MAPPING_PART);
+        } else {
+            results.send(call, -Errno.ENOSYS);
+        }
+    }
+
+    private Optional<Vma> mappingAt(long address) throws IOException {
+        return ProcFs.mappings(mirrors.pid()).stream()
                 .filter(v -> v.overlaps(address, address + 1))
-                .toList();
-        return MissingFiles.identities(mapped, hashes);
+                .findFirst();
     }
 }

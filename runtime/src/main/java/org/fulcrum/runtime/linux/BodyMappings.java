@@ -1,11 +1,15 @@
 package org.fulcrum.runtime.linux;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.platform.Vma;
 
 /** Maps files of this node into a body while its program runs. All methods must run on the body's tracer thread. */
 public final class BodyMappings {
     private static final int MAP_PRIVATE = 2;
+    private static final int MAP_TYPE = 0xf;
     private static final int MAP_FIXED = 0x10;
     private static final int MAP_ANONYMOUS = 0x20;
     private static final int MAP_NORESERVE = 0x4000;
@@ -14,6 +18,7 @@ public final class BodyMappings {
     private static final int O_CLOEXEC = 0x8_0000;
 
     private final Body body;
+    private final RemoteMemory memory = new RemoteMemory();
 
     /** Creates the mappings of one body. */
     public BodyMappings(Body body) {
@@ -56,5 +61,33 @@ public final class BodyMappings {
                 Nr.MMAP, new long[] {arguments[0], arguments[1], arguments[2], flags, fd, arguments[5]});
         long unusedResult = body.callByCourier(Nr.CLOSE, new long[] {fd});
         return mapped;
+    }
+
+    /**
+     * Maps writable memory that will receive the contents of a file. Takes the arguments and returns the result of
+     * {@link #mapFile}.
+     */
+    public long mapMemory(long[] arguments) {
+        long flags = arguments[3] & ~(MAP_FIXED_NOREPLACE | MAP_TYPE) | MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED;
+        return body.callByCourier(Nr.MMAP, new long[] {arguments[0], arguments[1], Vma.READ | Vma.WRITE, flags, -1, 0});
+    }
+
+    /**
+     * Gives memory the protection that the program has requested. Takes the arguments and returns the result of
+     * {@link #mapFile}.
+     */
+    public long protect(long[] arguments) {
+        long result = body.callByCourier(Nr.MPROTECT, Arrays.copyOf(arguments, 3));
+        return Kernel.failed(result) ? result : arguments[0];
+    }
+
+    /** Writes a part of a file into the memory of {@link #mapMemory}. Returns 0 or a negative errno. */
+    public long write(long address, byte[] part) {
+        try {
+            memory.write(body.localPid(), address, part);
+            return 0;
+        } catch (KernelException unmapped) {
+            return -Errno.EFAULT;
+        }
     }
 }

@@ -1,97 +1,106 @@
 package org.fulcrum.runtime.linux;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.fulcrum.runtime.platform.FileIdentity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Computes SHA-256 hashes of files, with which two nodes find out whether they have the same program or library. A hash
- * is cached until size, inode or times of the file change. Files above 64 MiB are not read, because this would take
- * longer than the move. Two such files with the same path and size count as equal if their modification times are
- * equal, as in rsync(1). Thread-safe.
+ * Knows the identities of this node's files, with which two nodes find out whether they have the same program or
+ * library. No method reads a file. A hash is computed in the background, and only after a comparison has needed it.
+ *
+ * <p>Files above 64 MiB are never read. Two such files with the same path and size count as equal if their modification
+ * times are equal, as in rsync(1). Thread-safe.
  */
-public final class FileHashes {
-    private static final int MAX_CACHED = 4096;
-    private static final int CHUNK_BYTES = 256 << 10;
+public final class FileHashes implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FileHashes.class);
+    private static final long MAX_READ_BYTES = 64L << 20;
+    private static final int MAX_WAITING_FILES = 4096;
+    private static final int HASH_DIGITS = 64;
 
-    /** Max size of a file that is read, in bytes. */
-    static final long MAX_READ_BYTES = 64L << 20;
+    private final HashStore store;
+    private final Set<String> waiting = ConcurrentHashMap.newKeySet();
+    private final ExecutorService background = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("file hashes").factory());
 
-    private record Stamp(long inode, long size, Object modified, Object changed) {}
+    /** Opens the hashes that are stored in a node's state directory. */
+    public FileHashes(Path stateDirectory) {
+        store = new HashStore(stateDirectory.resolve("file-hashes"));
+    }
 
-    private record CacheEntry(Stamp stamp, String hash) {}
+    /** Returns the identity of a regular file; empty if the path does not lead to this inode. */
+    public Optional<FileIdentity> identity(String path, long inode) {
+        return FileStamp.of(path).filter(stamp -> stamp.inode() == inode).map(stamp -> identity(path, stamp));
+    }
 
-    private final Map<String, CacheEntry> cache = new LinkedHashMap<String, CacheEntry>(64, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+    private FileIdentity identity(String path, FileStamp stamp) {
+        return new FileIdentity(path, stamp.size(), stamp.text(), knownHash(stamp));
+    }
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, CacheEntry> eldest) {
-            return size() > MAX_CACHED;
-        }
-    };
+    private String knownHash(FileStamp stamp) {
+        return stamp.size() > MAX_READ_BYTES ? "modified " + stamp.modified() : store.get(stamp.text());
+    }
 
     /**
-     * Identity of a file.
-     *
-     * @param inode inode of the file on this node
-     * @param size size of the file, in bytes
-     * @param hash SHA-256 as hexadecimal text; for a file above 64 MiB, its modification time
+     * Compares a file of another node with the local file of the same path. Requests the local hash if it is needed.
      */
-    public record Identity(long inode, long size, String hash) {}
+    public FileIdentity.Match compare(FileIdentity other) {
+        FileIdentity.Match match = FileStamp.of(other.path())
+                .map(stamp -> identity(other.path(), stamp).match(other))
+                .orElse(FileIdentity.Match.DIFFERENT);
+        if (match == FileIdentity.Match.UNDECIDED) {
+            requestHash(other.path());
+        }
+        return match;
+    }
 
-    /** Returns the identity of a regular file; empty if the path is no regular file or cannot be read. */
-    public Optional<Identity> of(String path) {
+    /** Computes the hash of a file in the background. Does nothing if 4,096 files are already waiting. */
+    public synchronized void requestHash(String path) {
+        if (!background.isShutdown() && waiting.size() < MAX_WAITING_FILES && waiting.add(path)) {
+            background.execute(() -> {
+                FileStamp.of(path).filter(stamp -> knownHash(stamp).isEmpty()).ifPresent(stamp -> hash(path, stamp));
+                waiting.remove(path);
+                if (waiting.isEmpty()) {
+                    store.saveChanges();
+                }
+            });
+        }
+    }
+
+    /**
+     * Hashes a file in a child process with the lowest priority. A Java thread with this priority would delay each
+     * garbage collection on a crowded node, and with it all other threads.
+     */
+    private void hash(String path, FileStamp stamp) {
         try {
-            Path file = Path.of(path);
-            Map<String, Object> attributes =
-                    Files.readAttributes(file, "unix:ino,size,lastModifiedTime,ctime,isRegularFile");
-            if (!Boolean.TRUE.equals(attributes.get("isRegularFile"))) {
-                return Optional.empty();
+            Process child =
+                    ChildProcesses.start(new ProcessBuilder("nice", "-n", "39", "sha256sum", "--zero", "--", path)
+                            .redirectErrorStream(true));
+            String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (child.waitFor() != 0 || output.length() < HASH_DIGITS) {
+                throw new IOException(output.strip());
             }
-            long inode = ((Number) attributes.getOrDefault("ino", 0L)).longValue();
-            long size = ((Number) attributes.getOrDefault("size", 0L)).longValue();
-            Stamp stamp = new Stamp(
-                    inode, size, attributes.getOrDefault("lastModifiedTime", ""), attributes.getOrDefault("ctime", ""));
-            return Optional.of(new Identity(inode, size, hash(file, path, stamp)));
-        } catch (IOException | RuntimeException unreadable) {
-            return Optional.empty();
+            if (FileStamp.of(path).equals(Optional.of(stamp))) {
+                store.put(stamp.text(), output.substring(0, HASH_DIGITS));
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot hash {}, so moves will transfer its contents: {}", path, e.getMessage());
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
         }
     }
 
-    private String hash(Path file, String path, Stamp stamp) throws IOException {
-        if (stamp.size() > MAX_READ_BYTES) {
-            return "modified " + stamp.modified();
-        }
-        synchronized (cache) {
-            CacheEntry cached = cache.get(path);
-            if (cached != null && cached.stamp().equals(stamp)) {
-                return cached.hash();
-            }
-        }
-        String hash = compute(file);
-        synchronized (cache) {
-            cache.put(path, new CacheEntry(stamp, hash));
-        }
-        return hash;
-    }
-
-    private static String compute(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            byte[] chunk = new byte[CHUNK_BYTES];
-            for (int got = in.read(chunk); got >= 0; got = in.read(chunk)) {
-                digest.update(chunk, 0, got);
-            }
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+    /** Drops the waiting files, and saves the known hashes. */
+    @Override
+    public synchronized void close() {
+        background.shutdownNow();
+        store.saveChanges();
     }
 }

@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.linux;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.Vma;
@@ -22,6 +22,9 @@ public final class ReadLeases implements AutoCloseable {
     private static final int F_GETLEASE = 1025;
     private static final int F_RDLCK = 0;
 
+    /** Number of files from which {@link #add} fails. Each lease needs a descriptor of the runtime. */
+    private static final int MAX_FILES = 256;
+
     /**
      * A lease on a file.
      *
@@ -31,6 +34,7 @@ public final class ReadLeases implements AutoCloseable {
     private record Lease(int fd, String path) {}
 
     private final List<Lease> leases = new ArrayList<>();
+    private final Set<String> protectedFiles = ConcurrentHashMap.newKeySet();
 
     private ReadLeases() {}
 
@@ -49,17 +53,29 @@ public final class ReadLeases implements AutoCloseable {
      */
     public static ReadLeases acquire(int pid, List<Vma> mappings) throws FileOpenForWriting {
         ReadLeases files = new ReadLeases();
-        Set<String> seen = new HashSet<>();
+
         FileLeases others = FileLeases.now();
         for (Vma v : mappings) {
-            if (v.isReadOnlySharedFile()
-                    && seen.add(v.device() + " " + v.inode())
-                    && (others.isLeased(v) || !files.takeLease(pid, v))) {
+            if (v.isReadOnlySharedFile() && !files.protect(pid, v, others)) {
                 files.close();
                 throw new FileOpenForWriting(v.path());
             }
         }
         return files;
+    }
+
+    /** Protects one more file. Returns false if the file is open for writing, or if 256 files are protected already. */
+    public boolean add(int pid, Vma mapping) {
+        return protectedFiles.size() < MAX_FILES && protect(pid, mapping, FileLeases.now());
+    }
+
+    private boolean protect(int pid, Vma v, FileLeases others) {
+        String file = v.device() + " " + v.inode();
+        if (!protectedFiles.contains(file) && (others.isLeased(v) || !takeLease(pid, v))) {
+            return false;
+        }
+        protectedFiles.add(file);
+        return true;
     }
 
     /** Takes a lease, if the file system supports leases. Returns false if the file is open for writing. */

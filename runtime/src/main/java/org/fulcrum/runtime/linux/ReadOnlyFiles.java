@@ -1,9 +1,11 @@
 package org.fulcrum.runtime.linux;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -15,6 +17,7 @@ import org.fulcrum.runtime.platform.Vma;
  * Confined to the tracer thread.
  */
 final class ReadOnlyFiles {
+    private static final int CHUNK_BYTES = 256 << 10;
     private static final int AT_CWD = -100;
     private static final int O_CLOEXEC = 0x8_0000;
     private static final int MAP_SHARED_FIXED = 0x11;
@@ -38,7 +41,11 @@ final class ReadOnlyFiles {
         for (Vma file : files) {
             for (Vma v : image.mappings()) {
                 boolean copy = v.path().isEmpty() && !v.shared() && v.protection() == file.protection();
-                if (copy && v.start() >= file.start() && v.end() <= file.end() && isSameFile(file)) {
+                if (copy
+                        && v.start() >= file.start()
+                        && v.end() <= file.end()
+                        && isSameFile(file)
+                        && hasContents(file.slice(v.start(), v.end()))) {
                     map(file.slice(v.start(), v.end()));
                 }
             }
@@ -47,9 +54,33 @@ final class ReadOnlyFiles {
 
     private boolean isSameFile(Vma file) {
         try {
-            Path path = Path.of("/proc/" + process.pid() + "/root" + file.path());
-            return Files.getAttribute(path, "unix:ino").equals(file.inode());
+            return Files.getAttribute(path(file), "unix:ino").equals(file.inode());
         } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    private Path path(Vma file) {
+        return Path.of("/proc/" + process.pid() + "/root" + file.path());
+    }
+
+    /**
+     * Returns whether the memory is a copy of the file. While it was away, the program may have unmapped the file and
+     * used the addresses for other data.
+     */
+    private boolean hasContents(Vma file) {
+        RemoteMemory memory = new RemoteMemory();
+        try (InputStream in = Files.newInputStream(path(file))) {
+            in.skipNBytes(file.offset());
+            for (long at = file.start(); at < file.end(); at += CHUNK_BYTES) {
+                int length = (int) Math.min(CHUNK_BYTES, file.end() - at);
+                if (!Arrays.equals(
+                        Arrays.copyOf(in.readNBytes(length), length), memory.read(process.pid(), at, length))) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException | KernelException unreadable) {
             return false;
         }
     }

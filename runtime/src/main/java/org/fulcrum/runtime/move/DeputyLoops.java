@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.fulcrum.runtime.home.DeputyLoop;
+import org.fulcrum.runtime.home.FileServices;
 import org.fulcrum.runtime.home.ResultStore;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.SignalDescriptors;
@@ -34,7 +35,7 @@ final class DeputyLoops {
                     process.forwardedCalls(),
                     Limits.maxFileSize(process.pid()),
                     new ResultStore(results, deputy.mirrors().slots()),
-                    context.hashes());
+                    new FileServices(context.hashes(), process::preventWritesTo));
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "cannot open the stored call results of process " + process.pid() + ": " + e.getMessage(), e);

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.guest.CallTotals;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.platform.FileIdentity;
 
 /** Manages the processes whose home is this node, and the bodies that this node hosts. Thread-safe. */
 public interface Engine extends AutoCloseable {
@@ -125,6 +126,15 @@ public interface Engine extends AutoCloseable {
      * @throws OperatorException {@code unknown-process}
      */
     CpuFeatures cpuNeeds(int pid) throws OperatorException;
+
+    /**
+     * Asks a node which of a process's mapped files it lacks, and returns their size in bytes. Waits at most 1 s. Both
+     * nodes start to compute the hashes that the comparison needs.
+     */
+    long missingFileBytes(int pid, String node);
+
+    /** Compares a file of another node with this node's file of the same path. Does not read the file. */
+    FileIdentity.Match compareFile(FileIdentity file);
 
     /**
      * Closes this node to guests for the given reason, or opens the node again if {@code reason} is empty. Processes

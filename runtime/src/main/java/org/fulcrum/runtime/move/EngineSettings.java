@@ -13,6 +13,7 @@ import org.fulcrum.runtime.platform.KernelFeature;
  * @param streamAddress address of this node's stream port, as other nodes reach it
  * @param streamPort number of the stream port; 0 selects any free port
  * @param runDirectory directory for the engine's files at run time
+ * @param stateDirectory directory for data that survives a reboot
  * @param programDirectory directory for the helper programs that the engine unpacks and starts; its file system must
  *     allow execution
  * @param cpu processor features of this node that programs may choose to use
@@ -27,6 +28,7 @@ public record EngineSettings(
         String streamAddress,
         int streamPort,
         Path runDirectory,
+        Path stateDirectory,
         Path programDirectory,
         CpuFeatures cpu,
         Set<KernelFeature> kernelHide,

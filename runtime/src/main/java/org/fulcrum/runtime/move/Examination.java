@@ -14,13 +14,18 @@ import org.fulcrum.runtime.platform.KernelFeature;
 
 /** Checks whether a process can move, estimates the pause, and reserves a place on the target node. Thread-safe. */
 final class Examination {
+    /** Min size of missing files for which a verdict has a note, in bytes. */
+    private static final long NOTABLE_FILE_BYTES = 1_000_000;
+
     private final String nodeName;
     private final String site;
     private final CpuFeatures cpu;
     private final Peers peers;
+    private final FileComparisons files;
     private final PauseEstimate pauseEstimate;
 
-    Examination(EngineSettings settings, Peers peers, PauseEstimate pauses) {
+    Examination(EngineSettings settings, Peers peers, PauseEstimate pauses, FileComparisons files) {
+        this.files = files;
         this.nodeName = settings.nodeName();
         this.site = settings.site();
         this.cpu = settings.cpu();
@@ -44,8 +49,10 @@ final class Examination {
         if (node.isPresent() && node.get().equals(process.node())) {
             reasons.add(Finding.THERE_ALREADY.blocker("it is on " + node.get() + " already"));
         } else if (node.isPresent() && !node.get().equals(nodeName)) {
-            reasons.addAll(reserve(process, node.get(), 0, findings.bytes(), MoveOrder.PLAIN)
-                    .reasons());
+            long bytes = findings.bytes() + missingFileBytes(process, node.get(), reasons);
+            reasons.addAll(
+                    reserve(process, node.get(), 0, bytes, MoveOrder.PLAIN).reasons());
+            return verdict(reasons, bytes);
         }
         return verdict(reasons, findings.bytes());
     }
@@ -59,9 +66,22 @@ final class Examination {
         if (reasons.stream().anyMatch(r -> r.severity() == Reason.Severity.BLOCKER)) {
             return new Result(verdict(reasons, findings.bytes()), Optional.empty());
         }
-        Reservation.Reply reservation = reserve(process, node, moveId, findings.bytes(), order);
+        long bytes = findings.bytes() + missingFileBytes(process, node, reasons);
+        Reservation.Reply reservation = reserve(process, node, moveId, bytes, order);
         reasons.addAll(reservation.reasons());
-        return new Result(verdict(reasons, findings.bytes()), Optional.of(reservation));
+        return new Result(verdict(reasons, bytes), Optional.of(reservation));
+    }
+
+    /** Returns the size of the mapped files that a move adds to the memory of a process, and adds a note about them. */
+    private long missingFileBytes(ManagedProcess process, String node, List<Reason> reasons) {
+        long bytes = files.missingBytes(process.pid(), node, true);
+        if (bytes >= NOTABLE_FILE_BYTES) {
+            reasons.add(Reason.note(
+                    "missing-files",
+                    Math.round(bytes / 1e6) + " MB of mapped files travel too, because " + node
+                            + " lacks them or has not compared them yet"));
+        }
+        return process.away() == null ? bytes : 0; // the size of a guest is that of its last move, files included
     }
 
     private Reservation.Reply reserve(ManagedProcess process, String node, long moveId, long bytes, MoveOrder order)

@@ -32,6 +32,7 @@ import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.mailbox.PostOffice;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.slf4j.Logger;
@@ -45,7 +46,8 @@ public final class LiveEngine implements Engine {
     private final EngineSettings settings;
     private final StreamServer server;
     private final GuestBodies guestBodies;
-    private final FileHashes hashes = new FileHashes();
+    private final FileHashes hashes;
+    private final FileComparisons fileComparisons;
     private final Admission admission;
     private final Optional<WarmUp> warmUp;
     private final Mailboxes mailboxes;
@@ -67,6 +69,8 @@ public final class LiveEngine implements Engine {
         requireFeatures(KernelFeatures.probe(settings.kernelHide(), vessel));
         server = new StreamServer(InetAddress.getByName(settings.streamAddress()), settings.streamPort());
         mailboxes = new Mailboxes(settings.runDirectory(), settings.nodeName());
+        hashes = new FileHashes(settings.stateDirectory());
+        fileComparisons = new FileComparisons(hashes, peers);
         guestBodies = new GuestBodies(server, hashes, vessel, mailboxes, this::notifyListener);
         admission = new Admission(settings, guestBodies, server::port, NodeMemory::availableBytes);
         Journal journal = new Journal(settings.runDirectory());
@@ -77,7 +81,7 @@ public final class LiveEngine implements Engine {
         new Recovery(context, processes, hostEvents).run();
         postOffice = new PostOffice(
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
-        examination = new Examination(settings, peers, pauseEstimate);
+        examination = new Examination(settings, peers, pauseEstimate, fileComparisons);
         warmUp = settings.warmUp() && KernelFeatures.has(KernelFeature.WAIT_KILLABLE)
                 ? Optional.of(WarmUp.start(
                         hashes,
@@ -151,6 +155,16 @@ public final class LiveEngine implements Engine {
     @Override
     public Verdict explain(int pid, Optional<String> node) throws OperatorException {
         return examination.verdict(processes.get(pid), node);
+    }
+
+    @Override
+    public long missingFileBytes(int pid, String node) {
+        return fileComparisons.missingBytes(pid, node, false);
+    }
+
+    @Override
+    public FileIdentity.Match compareFile(FileIdentity file) {
+        return hashes.compare(file);
     }
 
     @Override
@@ -316,5 +330,6 @@ public final class LiveEngine implements Engine {
         postOffice.close();
         server.close();
         guestBodies.close();
+        hashes.close();
     }
 }

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.linux.ReadLeases;
 import org.fulcrum.runtime.linux.ThreadSignals;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
+import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,11 @@ final class ManagedProcess {
     synchronized void preventWrites(ReadLeases files) {
         allowWrites();
         readLeases = files;
+    }
+
+    /** Also protects the file of a mapping that the process makes while it is away. Returns whether this succeeded. */
+    synchronized boolean preventWritesTo(Vma mapping) {
+        return readLeases != null && readLeases.add(pid(), mapping);
     }
 
     /** Lets other processes write the files again, because this process is at home or has ended. */

@@ -8,6 +8,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.linux.Clocks;
 import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.MissingFiles;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -70,7 +71,7 @@ final class Movement {
 
     /** Makes the host create an empty body. The program continues to run meanwhile. */
     private NewBody prepare(HostLink link, Reservation.Reply reservation) throws MoveFailed {
-        List<Wire.FileIdentity> files = fileIdentities();
+        List<FileIdentity> files = fileIdentities();
         progress.phase(MovePhase.BUILD);
         Clocks.Reading now = Clocks.now();
         link.send(
@@ -97,7 +98,7 @@ final class Movement {
         }
     }
 
-    private List<Wire.FileIdentity> fileIdentities() throws MoveFailed {
+    private List<FileIdentity> fileIdentities() throws MoveFailed {
         try {
             return MissingFiles.identities(ProcFs.mappings(process.pid()), context.hashes());
         } catch (IOException e) {

@@ -8,6 +8,7 @@ import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.PageTransfer;
 import org.fulcrum.runtime.linux.ResourceLimits;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.MissingFiles;
@@ -44,13 +45,13 @@ final class NewBody {
             PagesAddress pagesAddress,
             String reattachToken,
             List<String> missingFiles,
-            List<Wire.FileIdentity> files) {
+            List<FileIdentity> files) {
         this.link = link;
         this.progress = progress;
         this.pagesAddress = pagesAddress;
         this.reattachToken = reattachToken;
         this.missingFiles = missingFiles;
-        knownPaths = files.stream().map(Wire.FileIdentity::path).collect(Collectors.toSet());
+        knownPaths = files.stream().map(FileIdentity::path).collect(Collectors.toSet());
     }
 
     /** Returns the connection to the host of the body. */

@@ -1,8 +1,11 @@
 package org.fulcrum.runtime.move;
 
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.platform.FileIdentity;
 
 /** Sends the requests of moves to other nodes. The control plane implements this interface. */
 public interface Peers {
@@ -19,4 +22,7 @@ public interface Peers {
      * @throws OperatorException in the same cases as {@link #reserve}
      */
     MailboxLocation locateMailbox(String node, MailboxQuery query) throws OperatorException;
+
+    /** Asks a node whether it has these files. The answer has one result per file, in the same order. */
+    CompletableFuture<List<FileIdentity.Match>> compareFiles(String node, List<FileIdentity> files);
 }

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves a small test program from this node to itself before the first real move, with all steps of a real move. This
- * loads classes, compiles code and hashes libraries. Without the warm-up, the first program that moves is frozen 10
- * times as long as later programs.
+ * loads classes and compiles code. Without the warm-up, the first program that moves is frozen 10 times as long as
+ * later programs.
  *
  * <p>The warm-up runs once, on a thread with the lowest priority. It has its own host and its own stream port on the
  * loopback interface, so that users do not see the test program.
@@ -108,6 +108,7 @@ final class WarmUp implements AutoCloseable {
                 HOME,
                 InetAddress.getLoopbackAddress().getHostAddress(),
                 server.port(),
+                runDirectory,
                 runDirectory,
                 runDirectory,
                 CpuFeatures.NONE,

@@ -23,6 +23,7 @@ final class Wiring {
                         config.bindAddress(),
                         config.streamPort(),
                         config.runDirectory(),
+                        config.stateDirectory(),
                         ProgramDirectory.of(config),
                         cpu,
                         config.kernelHide(),

@@ -52,6 +52,17 @@ public final class CallLayout {
      */
     public static final int MAP_FILE = -4;
 
+    /**
+     * Number of the pseudo call that reads a part of a mapping that {@link #MAP_FILE} has made. The arguments are those
+     * of mmap(2), with two exceptions. Argument 2 is the offset of the part in the mapping. Argument 3 is 1 if the host
+     * needs the file's hash in the future. The result is the offset with the flag {@link #MAPPING_PART}, or ENOSYS if
+     * the program must come home.
+     */
+    public static final int READ_MAPPING = -5;
+
+    /** Size of each part of {@link #READ_MAPPING} except the last, in bytes. */
+    public static final int MAPPING_PART_BYTES = 256 << 10;
+
     /** Max size of a file that {@link #CREATE_FILE} creates, in bytes. */
     public static final int MAX_FILE_BYTES = 4096;
 
@@ -115,8 +126,11 @@ public final class CallLayout {
      */
     public static final int DEPUTY_FILE = 128;
 
-    /** Result flag: the deputy has mapped a file. The only OUT buffer contains path, size and hash of the file. */
+    /** Result flag: the deputy has mapped a file. The only OUT buffer contains the identity of the file. */
     public static final int MAPPED_FILE = 256;
+
+    /** Result flag: the only OUT buffer contains a part of a mapping. A short part is the last one. */
+    public static final int MAPPING_PART = 512;
 
     /** Size of the head before the first OUT buffer, in bytes. */
     public static final int RESULT_HEAD_BYTES = 16;

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.FileLeases;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;
 
 /**
@@ -26,17 +27,15 @@ public final class MissingFiles {
      * Returns the identities of the mapped files. Omits files that were replaced or deleted since they were mapped.
      * Also omits files with a write lease, because opening such a file would break the lease.
      */
-    public static List<Wire.FileIdentity> identities(List<Vma> mappings, FileHashes hashes) {
+    public static List<FileIdentity> identities(List<Vma> mappings, FileHashes hashes) {
         FileLeases leases = FileLeases.now();
         Map<String, Vma> byPath = new TreeMap<>();
         mappings.stream()
                 .filter(MissingFiles::isFile)
                 .filter(v -> !v.deleted() && !leases.isLeased(v))
                 .forEach(v -> byPath.putIfAbsent(v.path(), v));
-        List<Wire.FileIdentity> files = new ArrayList<>();
-        byPath.forEach((path, v) -> hashes.of(path)
-                .filter(identity -> identity.inode() == v.inode())
-                .ifPresent(identity -> files.add(new Wire.FileIdentity(path, identity.size(), identity.hash()))));
+        List<FileIdentity> files = new ArrayList<>();
+        byPath.forEach((path, v) -> hashes.identity(path, v.inode()).ifPresent(files::add));
         return files;
     }
 

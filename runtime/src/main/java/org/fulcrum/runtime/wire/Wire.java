@@ -9,6 +9,7 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -52,27 +53,22 @@ public final class Wire {
         return new FrameReader(payload).string(MAX_TEXT_BYTES);
     }
 
-    /**
-     * A file that a process maps.
-     *
-     * @param path path of the file at home
-     * @param size size of the file in bytes
-     * @param hash SHA-256 hash of the content, in hexadecimal digits
-     */
-    public record FileIdentity(String path, long size, String hash) {}
-
     /** Encodes the identity of one file. */
     public static byte[] fileIdentity(FileIdentity file) {
         return put(writer(), file).payload();
     }
 
+    /** Writes hash and stamp as one text. An older node takes this text for another hash, and requests the contents. */
     private static FrameWriter put(FrameWriter w, FileIdentity file) {
-        return w.putString(file.path()).putLong(file.size()).putString(file.hash());
+        return w.putString(file.path()).putLong(file.size()).putString(file.hash() + "/" + file.stamp());
     }
 
     /** Decodes the identity of one file. */
     public static FileIdentity fileIdentity(FrameReader r) throws FrameException {
-        return new FileIdentity(r.string(MAX_TEXT_BYTES), r.int64(), r.string(MAX_TEXT_BYTES));
+        String path = r.string(MAX_TEXT_BYTES);
+        long size = r.int64();
+        String[] hashAndStamp = r.string(MAX_TEXT_BYTES).split("/", 2);
+        return new FileIdentity(path, size, hashAndStamp.length == 2 ? hashAndStamp[1] : "", hashAndStamp[0]);
     }
 
     /**

@@ -24,6 +24,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.NodeReading;
 
 /** One sample of each kind of message. Each field has a different value than the fields next to it. */
@@ -53,6 +54,8 @@ final class Samples {
                 "MailPlaced",
                 new ControlMessage.MailAnswer(
                         31, new MailboxLocation(MailboxLocation.Code.HERE, "", "10.0.0.2", 7801, "00112233")));
+        all.put("FilesQuestion", new ControlMessage.FilesQuestion(32, List.of(new FileIdentity("/a", 3, "1:2", "ab"))));
+        all.put("FilesAnswer", new ControlMessage.FilesAnswer(33, List.of(FileIdentity.Match.values())));
         all.put("Accepted", new ControlMessage.MoveAccepted(11));
         all.put("MoveEnded moved", new ControlMessage.MoveEnded(12, new MoveResult.Moved(COST)));
         all.put("MoveEnded refused", new ControlMessage.MoveEnded(13, new MoveResult.Refused(List.of(BLOCKER))));

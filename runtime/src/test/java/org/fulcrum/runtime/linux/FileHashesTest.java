@@ -1,48 +1,106 @@
 package org.fulcrum.runtime.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import org.fulcrum.runtime.node.Await;
+import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.FileIdentity.Match;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how two nodes find out whether they have the same file. Two directories represent the nodes. */
 class FileHashesTest {
     private static final FileTime MODIFIED = FileTime.fromMillis(1_700_000_000_123L);
+    private static final String HASH_OF_ABC = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
 
-    private static String hash(Path file) {
-        return new FileHashes().of(file.toString()).orElseThrow().hash();
+    private final Path state;
+    private final Path fileA;
+    private final Path fileB;
+    private FileHashes hashes;
+
+    FileHashesTest(@TempDir Path state, @TempDir Path nodeA, @TempDir Path nodeB) throws IOException {
+        this.state = state;
+        fileA = Files.writeString(nodeA.resolve("a \\ library"), "abc");
+        fileB = Files.writeString(nodeB.resolve("a \\ library"), "abc");
+        hashes = new FileHashes(state);
+    }
+
+    @AfterEach
+    void close() {
+        hashes.close();
+    }
+
+    private FileIdentity identity(Path file) {
+        return hashes.identity(
+                        file.toString(),
+                        FileStamp.of(file.toString()).orElseThrow().inode())
+                .orElseThrow();
+    }
+
+    private FileIdentity hashed(Path file) {
+        hashes.requestHash(file.toString());
+        Await.until("the hash is known", () -> !identity(file).hash().isEmpty());
+        return identity(file);
     }
 
     @Test
-    void smallFilesAreEqualIfContentsAreEqual(@TempDir Path nodeA, @TempDir Path nodeB) throws IOException {
-        Path fileA = Files.writeString(nodeA.resolve("lib"), "abc");
-        Path fileB = Files.writeString(nodeB.resolve("lib"), "abc");
+    void smallFilesAreEqualIfContentsAreEqual() throws IOException {
         Files.setLastModifiedTime(fileB, MODIFIED);
-        assertEquals("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad", hash(fileA));
-        assertEquals(hash(fileA), hash(fileB));
+        assertEquals(HASH_OF_ABC, hashed(fileA).hash());
+        assertEquals(Match.SAME, hashed(fileA).match(hashed(fileB)));
         Files.writeString(fileB, "abd");
-        assertNotEquals(hash(fileA), hash(fileB));
+        assertEquals(Match.DIFFERENT, hashed(fileA).match(hashed(fileB)));
+    }
+
+    @Test
+    void sharedFileNeedsNoHash() {
+        assertEquals("", identity(fileA).hash());
+        assertEquals(Match.SAME, hashes.compare(identity(fileA)));
+    }
+
+    @Test
+    void comparisonDoesNotWaitForTheHashThatItRequests() {
+        FileIdentity remote = new FileIdentity(fileA.toString(), 3, "another disk", HASH_OF_ABC);
+        assertEquals(Match.UNDECIDED, hashes.compare(remote));
+        Await.until("the files are equal", () -> hashes.compare(remote) == Match.SAME);
+    }
+
+    @Test
+    void missingFileAndOtherSizeNeedNoHash() {
+        assertEquals(Match.DIFFERENT, hashes.compare(new FileIdentity(fileA.toString(), 4, "", "")));
+        assertEquals(Match.DIFFERENT, hashes.compare(new FileIdentity(fileA + "-missing", 3, "", "")));
+        assertEquals(Match.DIFFERENT, hashes.compare(FileIdentity.UNNAMED));
+    }
+
+    @Test
+    void hashesSurviveARestartAndDamagedLines() throws IOException {
+        assertEquals(HASH_OF_ABC, hashed(fileA).hash());
+        hashes.close();
+        Files.writeString(
+                state.resolve("file-hashes"), "\0\n" + identity(fileB).stamp() + " ba78", StandardOpenOption.APPEND);
+        hashes = new FileHashes(state);
+        assertEquals(HASH_OF_ABC, identity(fileA).hash());
+        assertEquals("", identity(fileB).hash());
     }
 
     /** Each file has 1 TiB, so its content is not read. */
     @Test
-    void largeFilesAreEqualIfModificationTimesAreEqual(@TempDir Path nodeA, @TempDir Path nodeB) throws IOException {
-        Path fileA = nodeA.resolve("data");
-        Path fileB = nodeB.resolve("data");
+    void largeFilesAreEqualIfModificationTimesAreEqual() throws IOException {
         for (Path file : new Path[] {fileA, fileB}) {
             try (RandomAccessFile f = new RandomAccessFile(file.toFile(), "rw")) {
                 f.setLength(1L << 40);
             }
             Files.setLastModifiedTime(file, MODIFIED);
         }
-        assertEquals(hash(fileA), hash(fileB));
+        assertEquals(Match.SAME, identity(fileA).match(identity(fileB)));
         Files.setLastModifiedTime(fileB, FileTime.fromMillis(MODIFIED.toMillis() + 1));
-        assertNotEquals(hash(fileA), hash(fileB));
+        assertEquals(Match.DIFFERENT, identity(fileA).match(identity(fileB)));
     }
 }

@@ -34,14 +34,15 @@ class AdmissionTest {
 
     AdmissionTest(@TempDir Path run) throws IOException {
         server = new StreamServer(InetAddress.getLoopbackAddress(), 0);
-        GuestBodies host =
-                new GuestBodies(server, new FileHashes(), Path.of("/nonexistent"), new Mailboxes(run, "n2"), () -> {});
+        GuestBodies host = new GuestBodies(
+                server, new FileHashes(run), Path.of("/nonexistent"), new Mailboxes(run, "n2"), () -> {});
         EngineSettings settings = new EngineSettings(
                 "n2",
                 "a",
                 "127.0.0.1",
                 0,
                 Path.of("/nonexistent"),
+                run,
                 Path.of("/nonexistent"),
                 CpuFeatures.of(List.of("avx")),
                 Set.of(),

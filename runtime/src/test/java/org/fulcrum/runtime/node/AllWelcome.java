@@ -1,10 +1,13 @@
 package org.fulcrum.runtime.node;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
 
 /** Peers for tests: each node accepts all processes, and no node knows a mailbox. */
 public record AllWelcome() implements Peers {
@@ -16,5 +19,10 @@ public record AllWelcome() implements Peers {
     @Override
     public MailboxLocation locateMailbox(String node, MailboxQuery query) {
         return MailboxLocation.of(MailboxLocation.Code.UNKNOWN);
+    }
+
+    @Override
+    public CompletableFuture<List<FileIdentity.Match>> compareFiles(String node, List<FileIdentity> files) {
+        return CompletableFuture.completedFuture(Collections.nCopies(files.size(), FileIdentity.Match.SAME));
     }
 }

@@ -2,8 +2,10 @@ package org.fulcrum.runtime.node;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,9 +26,13 @@ import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
 
 /** An engine for tests. It stores processes and sends requests to its peers like a real engine, but moves nothing. */
 public final class ScriptedEngine implements Engine {
+    /** Size of the files that each process maps and that a node lacks, by the name of the node. */
+    public final Map<String, Long> missingFileBytes = new ConcurrentHashMap<>();
+
     /** Processes whose home is this node. */
     public final CopyOnWriteArrayList<HomeProcess> homes = new CopyOnWriteArrayList<>();
 
@@ -200,6 +206,16 @@ public final class ScriptedEngine implements Engine {
                 ? List.of(Reason.blocker("no-memory", "node " + self + " has no room"))
                 : List.of();
         return new Reservation.Reply(reasons, "127.0.0.1", 7801, "");
+    }
+
+    @Override
+    public long missingFileBytes(int pid, String node) {
+        return missingFileBytes.getOrDefault(node, 0L);
+    }
+
+    @Override
+    public FileIdentity.Match compareFile(FileIdentity file) {
+        return FileIdentity.Match.SAME;
     }
 
     @Override

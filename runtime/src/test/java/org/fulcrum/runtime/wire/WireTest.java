@@ -15,6 +15,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -92,7 +93,7 @@ class WireTest {
     @Test
     void prepareRequestIsDecodedAsItWasEncoded() throws FrameException {
         Wire.Prepare request = new Wire.Prepare(
-                "n1", 57, 1000, 100, 123, 456, 3, List.of(new Wire.FileIdentity("/usr/bin/x", 10, "ab")), new byte[] {
+                "n1", 57, 1000, 100, 123, 456, 3, List.of(new FileIdentity("/usr/bin/x", 10, "1:2", "ab")), new byte[] {
                     1, 2, 3
                 });
         Wire.Prepare decoded = Wire.prepare(new FrameReader(Wire.prepare(request)));

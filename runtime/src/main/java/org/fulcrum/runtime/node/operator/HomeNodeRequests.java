@@ -28,6 +28,7 @@ import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.node.membership.ClusterState;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
 import org.fulcrum.runtime.scheduling.NodeDrain;
@@ -138,6 +139,16 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     @Override
     public Reservation.Reply reserve(Reservation.Request request) {
         return engine.reserve(request);
+    }
+
+    @Override
+    public List<FileIdentity.Match> compareFiles(List<FileIdentity> files) {
+        return files.stream().map(engine::compareFile).toList();
+    }
+
+    @Override
+    public boolean acceptsGuestsOf(String site) {
+        return inputs.partnerSites().refusal(site).isEmpty();
     }
 
     @Override

@@ -1,0 +1,14 @@
+package org.fulcrum.runtime.home;
+
+import java.util.function.Predicate;
+import org.fulcrum.runtime.linux.FileHashes;
+import org.fulcrum.runtime.platform.Vma;
+
+/**
+ * Services of the home node for files that a program maps while it is away.
+ *
+ * @param hashes identifies the files
+ * @param preventWrites keeps all processes from writing the file of a shared mapping until the program is at home;
+ *     returns false if this is not possible
+ */
+public record FileServices(FileHashes hashes, Predicate<Vma> preventWrites) {}
