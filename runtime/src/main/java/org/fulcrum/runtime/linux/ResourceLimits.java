@@ -37,8 +37,6 @@ public final class ResourceLimits {
     private static final int RLIMIT_NOFILE = 7;
     private static final int NAME_COLUMNS = 26;
     private static final int LIMIT_BYTES = 16;
-    private static final int PRIO_PROCESS = 0;
-    private static final int NICE_ORIGIN = 20;
     private static final long SECOND_NANOS = 1_000_000_000;
 
     /** Size of the scratch region in a body, in bytes. The runtime, not the program, has mapped this region. */
@@ -65,8 +63,7 @@ public final class ResourceLimits {
     /** Returns the nice value of a process, then the soft and the hard limit of each kind that a body gets. */
     public static List<Long> read(int pid) {
         List<Long> values = new ArrayList<>();
-        long nice = Kernel.call(Nr.GETPRIORITY, PRIO_PROCESS, pid); // the call returns 20 - nice, never negative
-        values.add(Kernel.failed(nice) ? 0 : NICE_ORIGIN - nice);
+        values.add((long) Niceness.of(pid));
         // Do not use prlimit(2): it needs CAP_SYS_RESOURCE if the program has just changed its user.
         String text = ProcFs.text(pid, "limits").orElse("");
         for (String name : BODY_LIMIT_NAMES) {
@@ -116,7 +113,7 @@ public final class ResourceLimits {
         if (values.size() != 1 + 2 * BODY_LIMITS.length) {
             throw new IllegalArgumentException(values.size() + " limits");
         }
-        Kernel.call(Nr.SETPRIORITY, PRIO_PROCESS, pid, values.getFirst());
+        Niceness.set(pid, values.getFirst().intValue());
         NativeMemory limit = new NativeMemory(LIMIT_BYTES);
         for (int i = 0; i < BODY_LIMITS.length; i++) {
             limit.putLong(0, forBody(BODY_LIMITS[i], values.get(1 + 2 * i), usedNanos));

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.platform.ThreadScheduling;
  */
 final class Scheduling {
     private static final int ATTRIBUTES_BYTES = 56;
+    private static final int NICE = 16;
 
     /** Size of a processor mask, in bytes. It covers 8192 processors, the maximum of Linux on x86-64. */
     private static final int PROCESSORS_BYTES = 1024;
@@ -47,6 +48,8 @@ final class Scheduling {
         NativeMemory memory = new NativeMemory(PROCESSORS_BYTES);
         if (manners.attributes().length == ATTRIBUTES_BYTES) {
             memory.put(0, manners.attributes(), 0, ATTRIBUTES_BYTES);
+            // A new body has the runtime's nice value, and sched_setattr(2) replaces it only for some policies.
+            Niceness.set(tid, Math.max(Niceness.of(tid), memory.getInt(NICE)));
             Kernel.call(Nr.SCHED_SETATTR, tid, memory.address(), 0);
         }
         int bytes = Math.min(manners.processorMask().length, PROCESSORS_BYTES);

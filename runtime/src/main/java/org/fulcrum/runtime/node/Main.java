@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
+import org.fulcrum.runtime.linux.Niceness;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.cli.ExitStatus;
 import org.fulcrum.runtime.node.cli.NodeRunner;
@@ -12,6 +13,7 @@ import org.fulcrum.runtime.node.config.ConfigFile;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.config.ProgramDirectory;
 import org.fulcrum.runtime.node.config.StartCheck;
+import org.slf4j.LoggerFactory;
 
 /** Runs the command line of the runtime. {@link Launch} calls this class. */
 public final class Main {
@@ -33,6 +35,11 @@ public final class Main {
                 return StartCheck.run(config, out);
             }
             ProgramDirectory.useForLibraries(config);
+            if (!config.observer() && !Niceness.raiseRuntime()) {
+                LoggerFactory.getLogger(Main.class)
+                        .info(
+                                "cannot raise the runtime's priority without CAP_SYS_NICE; moves take longer on a crowded node");
+            }
             Node node = Node.start(config, Wiring::startEngine);
             stopOnSignal(node);
             new CountDownLatch(1).await();
