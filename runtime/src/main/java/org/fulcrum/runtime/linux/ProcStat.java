@@ -22,6 +22,11 @@ public record ProcStat(char state, long cpuTicks, long childTicks, int threads, 
     private static final int START = 19;
     private static final int RESIDENT = 21;
 
+    /** Reads the fields of a process. Empty if the process has ended. */
+    public static Optional<ProcStat> of(int pid) {
+        return ProcFs.text(pid, "stat").flatMap(ProcStat::parse);
+    }
+
     /**
      * Parses the content of /proc/PID/stat. Empty if the text has another format. The command name may contain any
      * character, so it ends at the last ')'.

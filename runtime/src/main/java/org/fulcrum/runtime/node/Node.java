@@ -23,6 +23,7 @@ import org.fulcrum.runtime.node.socket.LocalServer;
 import org.fulcrum.runtime.scheduling.AvailabilityFile;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
+import org.fulcrum.runtime.scheduling.FileSurvey;
 import org.fulcrum.runtime.scheduling.JobHosts;
 import org.fulcrum.runtime.scheduling.MoveOrders;
 import org.fulcrum.runtime.scheduling.NodeDrain;
@@ -32,6 +33,7 @@ import org.fulcrum.runtime.scheduling.Placement;
 import org.fulcrum.runtime.scheduling.PolicyKeeper;
 import org.fulcrum.runtime.scheduling.ProcessSender;
 import org.fulcrum.runtime.scheduling.RootMoveOrders;
+import org.fulcrum.runtime.scheduling.ScriptWatch;
 import org.fulcrum.runtime.scheduling.SiteDetachment;
 import org.fulcrum.runtime.scheduling.Steering;
 import org.slf4j.Logger;
@@ -137,6 +139,8 @@ public final class Node implements AutoCloseable {
             NodeDrain nodeDrain = new NodeDrain(
                     inputs, engine, sender, new AvailabilityFile(config.stateDirectory()), membership::reportUrgently);
             Placement placement = new Placement(inputs, engine, sender);
+            FileSurvey fileSurvey = new FileSurvey(inputs, engine);
+            ScriptWatch scriptWatch = new ScriptWatch(peerEstimates);
             HomeNodeRequests homeRequests = new HomeNodeRequests(
                     inputs, engine, membership.clusterState(), nodeDrain, new DrainPreview(inputs, engine, moves));
             requests.set(homeRequests);
@@ -159,6 +163,8 @@ public final class Node implements AutoCloseable {
                             membership.clusterState()::rows),
                     report -> {
                         siteDetachment.orderMovesHome(report);
+                        fileSurvey.update(report);
+                        scriptWatch.update(report);
                         steering.runRound(report);
                     });
             nodeDrain.start();

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.cluster.GuestReport;
 import org.fulcrum.runtime.cluster.HomeReport;
 import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.core.balance.HomeStay;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 
@@ -30,7 +31,10 @@ final class LocalProcesses {
     private final String self;
     private final String site;
     private final LongSupplier clockMillis;
-    private final Map<ProcessKey, Long> arrivalMillis = new HashMap<>();
+    private final Map<ProcessKey, Arrival> arrivals = new HashMap<>();
+
+    /** The number of homecomings reveals a process that left and came back between two reports. */
+    private record Arrival(long atMillis, int homecomings) {}
 
     LocalProcesses(String self, String site, LongSupplier clockMillis) {
         this.self = self;
@@ -52,8 +56,18 @@ final class LocalProcesses {
                 ProcessKey key = new ProcessKey(self, home.pid());
                 boolean settled = home.residency() == Residency.AT_HOME;
                 String stayReason = stayReason(key, home, settled, estimates);
+                long residentMillis = residentMillis(key, home.homecomings());
+                if (stayReason.isEmpty()) {
+                    stayReason = HomeStay.reason(home.homecomings(), residentMillis);
+                }
                 processes.add(NodeViews.processView(
-                        key, site, Optional.of(home), Optional.empty(), residentMillis(key), stayReason));
+                        key,
+                        site,
+                        Optional.of(home),
+                        Optional.empty(),
+                        residentMillis,
+                        stayReason,
+                        estimates.missingFileBytes(key)));
             }
         }
         for (GuestReport guest : own.guests()) {
@@ -67,18 +81,24 @@ final class LocalProcesses {
                     homeNode.map(NodeReport::site).orElse(site),
                     home,
                     Optional.of(guest),
-                    residentMillis(key),
-                    stayReason));
+                    residentMillis(key, 0),
+                    stayReason,
+                    0));
         }
         Set<String> ids = new HashSet<>();
         processes.forEach(process -> ids.add(process.id()));
-        arrivalMillis.keySet().removeIf(key -> !ids.contains(key.toString()));
+        arrivals.keySet().removeIf(key -> !ids.contains(key.toString()));
         return processes;
     }
 
-    private long residentMillis(ProcessKey key) {
+    private long residentMillis(ProcessKey key, int homecomings) {
         long now = clockMillis.getAsLong();
-        return now - arrivalMillis.computeIfAbsent(key, k -> now);
+        Arrival arrival = arrivals.get(key);
+        if (arrival == null || arrival.homecomings() != homecomings) {
+            arrival = new Arrival(now, homecomings);
+            arrivals.put(key, arrival);
+        }
+        return now - arrival.atMillis();
     }
 
     private static String stayReason(ProcessKey key, HomeReport home, boolean settled, PeerEstimates estimates) {

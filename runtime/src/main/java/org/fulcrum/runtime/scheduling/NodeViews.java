@@ -96,6 +96,7 @@ public final class NodeViews {
      * @param guest the process as measured on this node; empty if this node is its home
      * @param residentMillis time since the process arrived, in milliseconds
      * @param stayReason reason why the process may not be moved; empty if it may
+     * @param missingFileBytes size of the mapped files that a move would transfer too, in bytes
      */
     static ProcessView processView(
             ProcessKey key,
@@ -103,7 +104,8 @@ public final class NodeViews {
             Optional<HomeReport> home,
             Optional<GuestReport> guest,
             long residentMillis,
-            String stayReason) {
+            String stayReason,
+            long missingFileBytes) {
         double demand = guest.map(GuestReport::demand)
                 .or(() -> home.map(HomeReport::demand))
                 .orElse(0.0);
@@ -119,7 +121,7 @@ public final class NodeViews {
                 home.map(h -> Integer.toString(h.uid())).orElse(""),
                 processClass(home.map(HomeReport::terms).orElse(ProcessTerms.DEFAULT)),
                 demand,
-                Math.max(UNMEASURED_BYTES, bytes),
+                Math.max(UNMEASURED_BYTES, bytes + missingFileBytes),
                 guest.map(NodeViews::homeSecondsPerSecond).orElse(0.0),
                 workedSeconds,
                 residentMillis,

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
@@ -32,6 +33,7 @@ public final class PeerEstimates {
     private final LongSupplier clockMillis;
     private final SentProcesses sentProcesses = new SentProcesses();
     private final Trust trust = new Trust();
+    private volatile Map<ProcessKey, Long> missingFileBytes = Map.of();
     private final Throughput throughput = new Throughput();
     private final Map<PossibleMove, Refusal> refused = new HashMap<>();
 
@@ -107,6 +109,23 @@ public final class PeerEstimates {
     /** Stores that a process cannot move to any node. */
     synchronized void addStayReason(String process, String why) {
         put(new PossibleMove(process, ANY_NODE), why, STAY_MILLIS);
+    }
+
+    /** Stores that a process must stay for {@code millis}, unless it has another reason to stay. */
+    synchronized void addShortStayReason(String process, String why, long millis) {
+        if (stayReason(process).orElse(why).equals(why)) {
+            put(new PossibleMove(process, ANY_NODE), why, millis);
+        }
+    }
+
+    /** Replaces the sizes of the mapped files that other nodes lack, in bytes per process. */
+    void setMissingFileBytes(Map<ProcessKey, Long> bytes) {
+        missingFileBytes = Map.copyOf(bytes);
+    }
+
+    /** Returns the size of a process's mapped files that other nodes lack, in bytes; 0 before the first comparison. */
+    long missingFileBytes(ProcessKey process) {
+        return missingFileBytes.getOrDefault(process, 0L);
     }
 
     private void put(PossibleMove move, String why, long durationMillis) {

@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.ProcStat;
 import org.fulcrum.runtime.move.Engine;
 
 /** A new program that waits to be placed on the best node. Only one thread may use this object at a time. */
@@ -98,8 +99,15 @@ final class PendingPlacement {
         }
         boolean due = requestedByUser
                 ? hasUsed(LOADING_MILLIS) || millis(startNanos, now) >= MAX_LOADING_MILLIS
-                : hasUsed(MIN_USED_MILLIS);
+                : hasUsed(MIN_USED_MILLIS) && computes();
         return due ? State.READY : State.WAITING;
+    }
+
+    /** Returns false for a script, whose children do the work, and for a single thread that waits. */
+    private boolean computes() {
+        return ProcStat.of(key.pid())
+                .filter(stat -> stat.childTicks() < stat.cpuTicks() && (stat.isRunnable() || stat.threads() > 1))
+                .isPresent();
     }
 
     private boolean hasUsed(long millis) {

@@ -6,6 +6,7 @@
  * <p>Threads: {@link org.fulcrum.runtime.scheduling.Steering} runs on the heartbeat's thread and never blocks it; the
  * moves end on other threads. {@link org.fulcrum.runtime.scheduling.NodeDrain} and
  * {@link org.fulcrum.runtime.scheduling.Placement} have one thread each.
+ * {@link org.fulcrum.runtime.scheduling.FileSurvey} starts a thread when comparisons are due.
  *
  * <p>Lock order: first the lock of {@code Steering} or {@code NodeDrain}, then the lock of
  * {@link org.fulcrum.runtime.scheduling.PeerEstimates}. {@code Placement} has no lock. The engine takes its own lock

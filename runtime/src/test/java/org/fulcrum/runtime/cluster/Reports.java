@@ -146,6 +146,7 @@ public final class Reports {
         private Residency residency = Residency.AT_HOME;
         private double demand;
         private double cpuSeconds;
+        private int homecomings;
         private long aliveMillis;
         private Optional<String> homecomingCause = Optional.empty();
         private ProcessTerms terms = ProcessTerms.DEFAULT;
@@ -185,6 +186,11 @@ public final class Reports {
             return this;
         }
 
+        public HomeBuilder homecomings(int value) {
+            homecomings = value;
+            return this;
+        }
+
         public HomeBuilder homecomingCause(Optional<String> value) {
             homecomingCause = value;
             return this;
@@ -212,7 +218,7 @@ public final class Reports {
                     aliveMillis,
                     0,
                     0,
-                    0,
+                    homecomings,
                     homecomingCause,
                     Optional.empty(),
                     terms);

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.scheduling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,9 +30,15 @@ import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.core.balance.Situation;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.linux.ProcStat;
 import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.node.AllWelcome;
+import org.fulcrum.runtime.node.Await;
+import org.fulcrum.runtime.node.ScriptedEngine;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Node n1 has two cores and four busy programs. The nodes n2 and n3 are idle. */
 class SteeringTest {
@@ -46,10 +53,13 @@ class SteeringTest {
 
     private record OrderedMove(ProcessKey process, String to, MoveOrder order, CompletableFuture<MoveResult> end) {}
 
-    private Steering steering(Optional<DecisionListener> listener) {
-        BalanceInputs inputs = new BalanceInputs(
+    private BalanceInputs inputs() {
+        return new BalanceInputs(
                 "n1", () -> rows, () -> parameters, new PartnerSites("a", List.of(), false, Set::of), estimates);
-        return new Steering(inputs, new ProcessSender(moves(), estimates), clock::get, listener);
+    }
+
+    private Steering steering(Optional<DecisionListener> listener) {
+        return new Steering(inputs(), new ProcessSender(moves(), estimates), clock::get, listener);
     }
 
     private MoveOrders moves() {
@@ -334,5 +344,74 @@ class SteeringTest {
         double before = estimates.known("n1", rows).getFirst().node().load();
         steering.runRound(crowded(NodeAvailability.OPEN));
         assertTrue(estimates.known("n1", rows).getFirst().node().load() > before + 1);
+    }
+
+    private static NodeReport crowdedWith(HomeReport process) {
+        return report("n1", 6, NodeAvailability.OPEN, List.of(process), List.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 5000", "2, 10000", "4, 40000", "1000, 600000"})
+    void eachHomecomingDoublesTheStayAtHome(int homecomings, long stayMillis) {
+        setIdleReports("n2");
+        steering.runRound(crowdedWith(home(11)));
+        clock.addAndGet(1_000);
+        NodeReport own = crowdedWith(Reports.home("n1", 11)
+                .demand(1)
+                .cpuSeconds(600)
+                .homecomings(homecomings)
+                .build());
+        steering.runRound(own);
+        clock.addAndGet(stayMillis - 1);
+        steering.runRound(own);
+        assertEquals(List.of(), orders);
+        clock.incrementAndGet();
+        steering.runRound(own);
+        assertEquals(1, orders.size());
+    }
+
+    @Test
+    void waitingProcessDoesNotMakeRoomOnAFullNode() {
+        setIdleReports("n2");
+        runTwoRounds(
+                crowdedWith(Reports.home("n1", 11).demand(0.05).cpuSeconds(600).build()));
+        assertEquals(List.of(), orders);
+    }
+
+    @Test
+    void scriptStaysAlthoughItWaitsForAProcessor() throws IOException {
+        Process shell = new ProcessBuilder("sh", "-c", "while :; do seq 300000 >/dev/null; done").start();
+        try {
+            int pid = (int) shell.pid();
+            Await.until(
+                    "children have worked", () -> ProcStat.of(pid).orElseThrow().childTicks() > 20);
+            setIdleReports("n2");
+            new ScriptWatch(estimates).update(crowdedWith(home(pid)));
+            runTwoRounds(crowdedWith(home(pid)));
+            assertEquals(List.of(), orders);
+            runTwoRounds(crowdedWith(home(pid)));
+            assertEquals(1, orders.size(), "the process moves when no further children are seen");
+        } finally {
+            shell.destroyForcibly();
+        }
+    }
+
+    @Test
+    void youngProcessStaysUntilOtherNodesHaveItsLibraries() {
+        setIdleReports("n2");
+        ScriptedEngine engine = new ScriptedEngine("n1", 0, new AllWelcome());
+        FileSurvey survey = new FileSurvey(inputs(), engine);
+        Reports.HomeBuilder process = Reports.home("n1", 11).demand(1).cpuSeconds(1);
+        for (long missing : new long[] {2 * GIB, 0}) {
+            engine.missingFileBytes.put("n2", missing);
+            NodeReport own =
+                    crowdedWith(process.aliveMillis(missing > 0 ? 1_000 : 2_000).build());
+            Await.until("the files are compared", () -> {
+                survey.update(own);
+                return estimates.missingFileBytes(new ProcessKey("n1", 11)) == missing;
+            });
+            runTwoRounds(own);
+            assertEquals(missing > 0 ? 0 : 1, orders.size());
+        }
     }
 }

@@ -21,9 +21,6 @@ public final class Balance {
     /** Two targets count as equally fast if the slower one reaches at least this part of the other's pace. */
     private static final double EQUAL_PACE_RATIO = 0.97;
 
-    /** A process with a lower demand, in cores, counts as waiting. */
-    private static final double MIN_DEMAND = 0.1;
-
     private final DecisionRound round;
 
     private Balance(DecisionRound round) {
@@ -80,7 +77,7 @@ public final class Balance {
 
     private Optional<MoveCandidate> bestMove() {
         List<ProcessView> movable = round.movable().stream()
-                .filter(p -> p.kind() != ProcessClass.OVERDUE && !waitsAtHome(p))
+                .filter(p -> p.kind() != ProcessClass.OVERDUE)
                 .toList();
         List<KnownNode> faster = fasterNodes(movable);
         List<MoveCandidate> moves = new ArrayList<>();
@@ -99,15 +96,6 @@ public final class Balance {
                         .thenComparing(o -> -excess.getOrDefault(o.process().user(), 0.0))
                         .thenComparing(o -> -o.netSeconds())
                         .thenComparing(o -> o.process().id()));
-    }
-
-    /**
-     * Returns whether a process at home only waits, for example a shell for its child. Such a process gains nothing on
-     * a faster node, and would return for its next command.
-     */
-    private boolean waitsAtHome(ProcessView process) {
-        return process.cpuDemand() < MIN_DEMAND
-                && process.home().equals(round.self().name());
     }
 
     /**

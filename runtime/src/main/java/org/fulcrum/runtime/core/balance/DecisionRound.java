@@ -36,12 +36,12 @@ final class DecisionRound {
     }
 
     /**
-     * Returns the processes that may be moved now. Each of them may be moved automatically and has been on this node
-     * for at least {@link Parameters#residencyMillis()}.
+     * Returns the processes that may be moved now. Each of them computes, may be moved automatically and has been on
+     * this node for at least {@link Parameters#residencyMillis()}.
      */
     List<ProcessView> movable() {
         return remaining.stream()
-                .filter(p -> p.isMovable() && p.residentMillis() >= parameters.residencyMillis())
+                .filter(p -> p.isMovable() && !p.waitsOn(self) && p.residentMillis() >= parameters.residencyMillis())
                 .toList();
     }
 

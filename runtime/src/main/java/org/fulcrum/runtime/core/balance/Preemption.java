@@ -35,7 +35,7 @@ final class Preemption {
         }
         int highest = round.remaining().stream().mapToInt(round::rank).min().orElse(0);
         return round.remaining().stream()
-                .filter(ProcessView::isMovable)
+                .filter(p -> p.isMovable() && !p.waitsOn(round.self()))
                 .max(Comparator.<ProcessView>comparingInt(round::rank)
                         .thenComparing(ProcessView::kind)
                         .thenComparing(

@@ -31,6 +31,17 @@ public record ProcessView(
         long residentMillis,
         String stayReason,
         boolean mayLeaveSite) {
+    /** A process with a lower demand, in cores, counts as waiting. */
+    public static final double MIN_DEMAND = 0.1;
+
+    /**
+     * Returns whether the process only waits, for example for its child, a pipe or a terminal. Moving such a process
+     * frees no processor. A guest that is busy with calls to its home node does not count as waiting.
+     */
+    boolean waitsOn(NodeView node) {
+        return cpuDemand < MIN_DEMAND && (home.equals(node.name()) || homeSecondsPerSecond < MIN_DEMAND);
+    }
+
     /** Returns whether the balance may move the process. */
     public boolean isMovable() {
         return stayReason.isEmpty() && hasValidFigures();
