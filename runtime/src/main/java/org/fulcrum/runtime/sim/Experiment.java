@@ -16,8 +16,17 @@ import org.fulcrum.runtime.core.balance.Parameters;
 /** Runs scenarios under policies. The command {@code fulcrum simulate} and the tests use this class. */
 public final class Experiment {
     /** Names of the scenarios that are contained in the jar. */
-    public static final List<String> BUILT_IN =
-            List.of("table3", "memory-pressure", "steady", "oscillating", "drain", "sites", "liar");
+    public static final List<String> BUILT_IN = List.of(
+            "table3",
+            "memory-pressure",
+            "steady",
+            "oscillating",
+            "drain",
+            "sites",
+            "liar",
+            "sweep",
+            "sweep-home-best",
+            "shells");
 
     /** Name of the random scenario, which has no file. Each seed gives another cluster and other jobs. */
     public static final String RANDOM = "random";

@@ -27,6 +27,7 @@ final class Jobs {
      * @param startNode number of the node on which the job starts if the policy does not choose; differs from the home
      *     node only for guests
      * @param doneBefore part of the work that was done before the simulation begins, in seconds
+     * @param behavior forks, libraries and choice of the home node
      */
     record Job(
             int number,
@@ -41,7 +42,27 @@ final class Jobs {
             ProcessClass kind,
             boolean mayLeaveSite,
             int startNode,
-            double doneBefore) {
+            double doneBefore,
+            JobBehavior behavior) {
+        /** Returns the same job with another number, and with another home node on which it starts. */
+        Job with(int newNumber, int home) {
+            return new Job(
+                    newNumber,
+                    startSeconds,
+                    home,
+                    placedByPolicy,
+                    length,
+                    cpu,
+                    bytes,
+                    homeSecondsPerSecond,
+                    user,
+                    kind,
+                    mayLeaveSite,
+                    home,
+                    doneBefore,
+                    behavior);
+        }
+
         /** Returns the work that is left when the simulation begins, in seconds. */
         double work() {
             return length - doneBefore;
@@ -65,23 +86,7 @@ final class Jobs {
         }
         jobs.sort(Comparator.comparingDouble(Job::startSeconds));
         for (int i = 0; i < jobs.size(); i++) {
-            Job j = jobs.get(i);
-            jobs.set(
-                    i,
-                    new Job(
-                            i,
-                            j.startSeconds,
-                            j.node,
-                            j.placedByPolicy,
-                            j.length,
-                            j.cpu,
-                            j.bytes,
-                            j.homeSecondsPerSecond,
-                            j.user,
-                            j.kind,
-                            j.mayLeaveSite,
-                            j.startNode,
-                            j.doneBefore));
+            jobs.set(i, jobs.get(i).with(i, jobs.get(i).node()));
         }
         return List.copyOf(jobs);
     }
@@ -109,6 +114,7 @@ final class Jobs {
                 d.kind(),
                 d.mayLeaveSite(),
                 node,
-                0);
+                0,
+                d.behavior());
     }
 }

@@ -50,7 +50,8 @@ final class RandomScenario {
                 new Distribution.Fixed(0),
                 "user",
                 ProcessClass.NORMAL,
-                false);
+                false,
+                JobBehavior.PLAIN);
         return new Scenario("", nodes, List.of(demand), List.of(), SETTINGS);
     }
 

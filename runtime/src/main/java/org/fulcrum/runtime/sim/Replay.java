@@ -300,7 +300,8 @@ public record Replay(
                     p.kind(),
                     p.mayLeaveSite(),
                     starts,
-                    seen.initialWork());
+                    seen.initialWork(),
+                    JobBehavior.PLAIN);
         }
     }
 }

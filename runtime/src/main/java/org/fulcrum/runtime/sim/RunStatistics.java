@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.core.balance.Balance;
 import org.fulcrum.runtime.core.balance.Cause;
 import org.fulcrum.runtime.core.balance.Decision;
@@ -21,10 +22,18 @@ final class RunStatistics {
     private long decisionNanos;
 
     void countMove(Decision decision, double now) {
+        count(decision.cause(), now, () -> Balance.describe(decision));
+    }
+
+    void countHomecoming(String process, double now) {
+        count(Cause.HOME, now, () -> process + " comes home to fork");
+    }
+
+    private void count(Cause cause, double now, Supplier<String> description) {
         moves++;
-        causes.merge(decision.cause(), 1, Integer::sum);
+        causes.merge(cause, 1, Integer::sum);
         if (log.size() < MAX_LINES) {
-            log.add(String.format(Locale.ROOT, "%10.3f  %s", now, Balance.describe(decision)));
+            log.add(String.format(Locale.ROOT, "%10.3f  %s", now, description.get()));
         }
     }
 

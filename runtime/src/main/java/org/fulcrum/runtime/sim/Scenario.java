@@ -55,6 +55,7 @@ record Scenario(String label, List<Node> nodes, List<JobGroup> jobGroups, List<C
      * @param user name of the owner
      * @param kind class of the jobs: urgent, normal or overdue
      * @param mayLeaveSite whether the jobs may leave their site
+     * @param behavior forks, libraries and choice of the home node
      */
     record JobGroup(
             int count,
@@ -69,7 +70,8 @@ record Scenario(String label, List<Node> nodes, List<JobGroup> jobGroups, List<C
             Distribution homeSecondsPerSecond,
             String user,
             ProcessClass kind,
-            boolean mayLeaveSite) {
+            boolean mayLeaveSite,
+            JobBehavior behavior) {
         static final Distribution NEVER = new Distribution.Fixed(Double.POSITIVE_INFINITY);
 
         JobGroup {

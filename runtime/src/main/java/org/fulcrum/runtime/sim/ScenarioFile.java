@@ -22,7 +22,8 @@ import org.fulcrum.runtime.core.balance.Parameters;
  *                                                      starts at most COUNT jobs one after the other, each with one of
  *                                                      these nodes as its home; the policy chooses where a job starts
  *    WHAT: cpu DRAW, memory DRAW, io DRAW (seconds of calls to the home node per second of work), user NAME,
- *          class urgent|normal|overdue, leaves (may leave its site)
+ *          class urgent|normal|overdue, leaves (may leave its site), forks S (work between two forks),
+ *          libraries SIZE (files that other nodes lack), script (short children do the work), home best
  * at S drain|cordon|open NODES
  * at S speed NODES X
  * at S background NODES CORES [again S]                load by other work; "again S" switches it off and on

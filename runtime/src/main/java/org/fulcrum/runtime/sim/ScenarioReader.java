@@ -20,6 +20,9 @@ final class ScenarioReader {
     private static final int MAX_JOBS = 10_000_000;
     private static final double MAX_SECONDS = 1e9;
 
+    /** Work of one command of a script, in seconds. */
+    private static final double COMMAND_SECONDS = 0.05;
+
     private final List<Scenario.Node> nodes = new ArrayList<>();
     private final Map<String, Integer> numbers = new HashMap<>();
     private final Set<String> sites = new HashSet<>();
@@ -147,6 +150,10 @@ final class ScenarioReader {
         String user = "user";
         ProcessClass kind = ProcessClass.NORMAL;
         boolean leaves = false;
+        double forks = Double.POSITIVE_INFINITY;
+        long libraries = 0;
+        boolean script = false;
+        boolean bestHome = false;
         while (s.hasMore()) {
             String key = s.word("a property");
             switch (key) {
@@ -157,13 +164,20 @@ final class ScenarioReader {
                 case "user" -> user = s.word("a user's name");
                 case "class" -> kind = kind(s);
                 case "leaves" -> leaves = true;
+                case "forks" -> forks = s.quantity("forks", 1e-3, MAX_SECONDS);
+                case "libraries" -> libraries = (long) s.quantity("libraries", 0, 1e15);
+                case "script" -> script = true;
+                case "home" -> {
+                    s.expect("best");
+                    bestHome = true;
+                }
                 case "at", "from" -> first = s.distribution(key, 0);
                 case "every" -> every = s.distribution("every", 1e-6);
                 case "until" -> last = s.quantity("until", 0, MAX_SECONDS);
                 default ->
                     throw s.error(
                             "unknown property '" + key + "' of jobs; known properties: length, cpu, memory, io, user,"
-                                    + " class, leaves, at, from, every, until");
+                                    + " class, leaves, forks, libraries, script, home, at, from, every, until");
             }
         }
         if (length == null) {
@@ -176,7 +190,20 @@ final class ScenarioReader {
                             : "'every' is not allowed for jobs; use 'arrivals' instead");
         }
         demands.add(new Scenario.JobGroup(
-                count, homeNodes, arrivals, first, every, last, length, cpu, memory, io, user, kind, leaves));
+                count,
+                homeNodes,
+                bestHome || arrivals && !script,
+                first,
+                every,
+                last,
+                length,
+                cpu,
+                memory,
+                io,
+                user,
+                kind,
+                leaves,
+                new JobBehavior(script ? Math.min(forks, COMMAND_SECONDS) : forks, libraries, script, bestHome)));
     }
 
     private static ProcessClass kind(Statement s) throws InvalidLineException {

@@ -83,12 +83,13 @@ final class SimNode {
         }
     }
 
-    /** Returns when the first process will end if nothing changes, in seconds. */
+    /** Returns when the first process will end or need its home node if nothing changes, in seconds. */
     double firstEnd() {
         double first = Double.POSITIVE_INFINITY;
         for (SimProcess p : running) {
             if (p.rate > 0) {
-                first = Math.min(first, advancedAt + Math.max(0, p.job.length() - p.workDone) / p.rate);
+                first = Math.min(
+                        first, advancedAt + Math.max(0, Math.min(p.job.length(), p.nextFork) - p.workDone) / p.rate);
             }
         }
         return first;

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.sim;
 
+import org.fulcrum.runtime.core.balance.HomeStay;
 import org.fulcrum.runtime.core.balance.ProcessView;
 
 /**
@@ -20,6 +21,11 @@ final class SimProcess {
     double rate;
     long bytes;
     int moves;
+    int homecomings;
+
+    /** Work after which the process forks next, in seconds; infinite while the process is at home. */
+    double nextFork = Double.POSITIVE_INFINITY;
+
     double endedAt = Double.NaN;
 
     SimProcess(Jobs.Job job, Scenario.Node home, double now) {
@@ -41,6 +47,7 @@ final class SimProcess {
 
     /** Returns the process as its node sees it: with the work done so far, but without the work that is left. */
     ProcessView view(double now) {
+        long residentMillis = Math.round((now - arrivedAt) * 1000);
         return new ProcessView(
                 id,
                 home.name(),
@@ -48,11 +55,30 @@ final class SimProcess {
                 job.user(),
                 job.kind(),
                 job.cpu(),
-                bytes,
+                bytesToMove(),
                 job.homeSecondsPerSecond(),
                 workDone,
-                Math.round((now - arrivedAt) * 1000),
-                "",
+                residentMillis,
+                stayReason(residentMillis),
                 job.mayLeaveSite());
+    }
+
+    long bytesToMove() {
+        return bytes + job.behavior().libraryBytes();
+    }
+
+    /** Notes that the process runs on a node from now on. */
+    void arrive(int newNode, double now) {
+        node = newNode;
+        arrivedAt = now;
+        double interval = job.behavior().forkSeconds();
+        nextFork = isAway() ? (Math.floor(workDone / interval) + 1) * interval : Double.POSITIVE_INFINITY;
+    }
+
+    private String stayReason(long residentMillis) {
+        if (isAway()) {
+            return "";
+        }
+        return job.behavior().isScript() ? HomeStay.CHILDREN_WORK : HomeStay.reason(homecomings, residentMillis);
     }
 }

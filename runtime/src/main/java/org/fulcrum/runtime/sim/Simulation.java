@@ -22,6 +22,9 @@ final class Simulation {
     /** Time from the start of a process until it reaches its full memory size, in seconds. */
     private static final double GROWTH_SECONDS = 2;
 
+    /** Max rounding error of the work at the time of a fork, in seconds. */
+    private static final double FORK_ROUNDING_SECONDS = 1e-4;
+
     private final Scenario scenario;
     private final List<Jobs.Job> jobs;
     private final List<SimNode> nodes = new ArrayList<>();
@@ -171,9 +174,14 @@ final class Simulation {
 
     /** Starts to move a process to another node. The process arrives after the time that the transfer takes. */
     void move(SimProcess process, int to, Decision decision) {
+        statistics.countMove(decision, now);
+        transfer(process, to);
+    }
+
+    private void transfer(SimProcess process, int to) {
         SimNode from = nodes.get(process.node);
         SimNode target = nodes.get(to);
-        statistics.countMove(decision, now);
+
         from.advance(now);
         from.running.remove(process);
         from.movesInFlight++;
@@ -182,7 +190,7 @@ final class Simulation {
         process.moves++;
         nodeChanged(from);
         double throughput = settings().linkBytesPerSecond() / from.movesInFlight;
-        schedule(now + Pace.FIXED_MOVE_SECONDS + process.bytes / throughput, () -> {
+        schedule(now + Pace.FIXED_MOVE_SECONDS + process.bytesToMove() / throughput, () -> {
             from.movesInFlight--;
             target.arriving.remove(process);
             process.moving = false;
@@ -210,9 +218,13 @@ final class Simulation {
 
     private void start(int number) {
         Jobs.Job job = jobs.get(number);
+        int startNode = job.placedByPolicy() ? policy.place(this, job) : job.startNode();
+        if (job.behavior().hasBestHome()) {
+            job = job.with(number, startNode);
+        }
         SimProcess process = new SimProcess(job, nodes.get(job.node()).spec, now);
         processes.add(process);
-        arrive(process, nodes.get(job.placedByPolicy() ? policy.place(this, job) : job.startNode()));
+        arrive(process, nodes.get(startNode));
         if (job.bytes() > process.bytes) {
             schedule(now + GROWTH_SECONDS, () -> grow(process));
         }
@@ -232,8 +244,7 @@ final class Simulation {
 
     private void arrive(SimProcess process, SimNode node) {
         node.advance(now);
-        process.node = node.number;
-        process.arrivedAt = now;
+        process.arrive(node.number, now);
         node.running.add(process);
         nodeChanged(node);
     }
@@ -266,6 +277,13 @@ final class Simulation {
             }
             return done;
         });
+        for (SimProcess p : List.copyOf(node.running)) {
+            if (p.workDone >= p.nextFork - FORK_ROUNDING_SECONDS) {
+                p.homecomings++;
+                statistics.countHomecoming(p.id(), now);
+                transfer(p, p.job.node());
+            }
+        }
         nodeChanged(node);
     }
 

@@ -150,4 +150,29 @@ class SimulationTest {
                 until 1h
                 """.formatted(nodes, nodes / 2);
     }
+
+    @Test
+    void waitingShellsStayAndAForkingProgramLeavesLessAndLessOften() {
+        Outcome o = run("shells", "ours", 1);
+        assertEquals(0, o.unfinished());
+        assertTrue(o.log().stream().allMatch(line -> line.contains("n1:4 ")), o.log()::toString);
+        assertTrue(o.moves() >= 4 && o.moves() <= 16, o.log()::toString);
+    }
+
+    @Test
+    void scriptsGainOnlyWithABestHome() throws InvalidLineException {
+        String scripts = "nodes 3\njobs 3 on n1 at 5s length 10s script";
+        assertEquals(35, runText(scripts, "ours").seconds(), 0.01);
+        assertEquals(15, runText(scripts + " home best", "ours").seconds(), 0.01);
+        assertTrue(run("sweep", "ours", 1).seconds() < run("sweep", "none", 1).seconds());
+        assertTrue(run("sweep-home-best", "ours", 1).seconds()
+                < run("sweep", "ours", 1).seconds());
+    }
+
+    @Test
+    void missingLibrariesKeepAShortJobAtHome() throws InvalidLineException {
+        String jobs = "nodes 2\nlink 100MB/s\njobs 2 on n1 length 5s";
+        assertEquals(1, runText(jobs, "ours").moves());
+        assertEquals(0, runText(jobs + " libraries 500MB", "ours").moves());
+    }
 }

@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "SCENARIO is a file (docs/balancing.md describes its format) or a built-in scenario: table3,",
-            "memory-pressure, steady, oscillating, drain, sites, liar. The scenario random creates another cluster",
+            "memory-pressure, steady, oscillating, drain, sites, liar, sweep, sweep-home-best, shells.",
+            "The scenario random creates another cluster",
             "for each seed.",
             "",
             "If a scenario varies a value (table3), the output has a row for each value: without migration, with",
