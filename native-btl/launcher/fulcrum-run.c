@@ -5,6 +5,8 @@
  * keeps its terminal, its descriptors and its signal settings. The program runs at native speed, because there is no
  * tracer and no process in between. Nothing in this file may survive the execve. So the socket is close-on-exec, and no
  * signal handler is installed.
+ *
+ * If the node chooses another home node for the program, fulcrum-run starts the program there (../job/remote_start.h).
  */
 #include <elf.h>
 #include <errno.h>
@@ -18,6 +20,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "../job/remote_start.h"
 #include "../self/conversation.h"
 
 #define ANSWER_TIMEOUT_MILLIS 20000
@@ -31,10 +34,14 @@ struct options {
 	bool automatic;	  /* true if the node may move the program automatically */
 	bool best;	  /* true if the node must move the program to the best node at the start */
 	const char *cpu;  /* "portable", "native", or NULL: the node decides */
+	const char *home; /* "best", "here", "chosen" (by another node), or NULL: the node decides */
 	bool or_else_run; /* true to run the program even if no node manages it */
 };
 
-enum outcome { REGISTERED, REFUSED, NO_NODE };
+enum outcome { REGISTERED, REFUSED, NO_NODE, OTHER_HOME };
+
+/* For OTHER_HOME: where and with which token the program can start. */
+static const char *ticket;
 
 static void print_error(const char *format, ...)
 {
@@ -50,34 +57,40 @@ static void print_error(const char *format, ...)
 static void usage(FILE *to)
 {
 	fputs("usage: fulcrum-run [--portable | --native] [--best] [--no-auto] [--other-clusters]\n"
-	      "                   [--or-else-run] [--] PROG [ARGS...]\n"
+	      "                   [--home best|here] [--or-else-run] [--] PROG [ARGS...]\n"
 	      "Runs a program so that Fulcrum can move it to another node.\n\n"
 	      "  --portable     allow only instructions that all nodes support, by environment\n"
 	      "                 variables; the default if the nodes differ\n"
 	      "  --native       allow all instructions of this processor\n"
-	      "  --best         start the program on the node that is best for it now\n"
+	      "  --best         move the program to the best node as soon as it is loaded\n"
+	      "  --home best    start the program on the best node, which becomes its home;\n"
+	      "                 for scripts and make; needs a shared working directory\n"
+	      "  --home here    start the program on this node, also with run.home=best\n"
 	      "  --no-auto      move the program only on request\n"
 	      "  --other-clusters  allow automatic moves to other sites\n"
 	      "  --or-else-run  run the program even if no node manages it\n"
 	      "  --help, --version\n\n"
 	      "The variable FULCRUM_SOCKET contains the path of the node's socket. The default is\n"
 	      FULCRUM_DEFAULT_SOCKET ".\n"
-	      "Exit status: that of the program; 1 refused, 2 invalid arguments, 69 no node,\n"
-	      "126 not executable, 127 not found.\n",
+	      "Exit status: that of the program; 1 refused, 2 invalid arguments, 69 no node or job lost,\n"
+	      "74 output of the job not written, 126 not executable, 127 not found.\n",
 	      to);
 }
 
 static bool send_request(const struct conversation *connection, const struct options *options)
 {
-	char question[128];
+	char question[160];
+	char home[32] = "";
 	char cpu[32] = "";
 	int length;
 
 	if (options->cpu != NULL)
 		snprintf(cpu, sizeof(cpu), ",\"cpu\":\"%s\"", options->cpu);
-	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld%s%s%s%s}\n", (long)getpid(),
+	if (options->home != NULL)
+		snprintf(home, sizeof(home), ",\"home\":\"%s\"", options->home);
+	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld%s%s%s%s%s}\n", (long)getpid(),
 			  options->automatic ? "" : ",\"auto\":false", options->best ? ",\"best\":true" : "",
-			  options->other_clusters ? ",\"others\":true" : "", cpu);
+			  options->other_clusters ? ",\"others\":true" : "", cpu, home);
 
 	return conversation_send(connection, question, (size_t)length);
 }
@@ -123,6 +136,13 @@ static enum outcome request_registration(struct conversation *connection, const 
 		return NO_NODE;
 	}
 	if (json_true(answer, "\"ok\"")) {
+		const char *notice = json_field(answer, "\"notice\"");
+
+		ticket = json_field(answer, "\"ticket\"");
+		if (ticket != NULL && *ticket++ == '"')
+			return OTHER_HOME;
+		if (notice != NULL && *notice++ == '"')
+			print_error("%.*s", json_quoted_length(notice), notice);
 		set_environment(answer);
 		return REGISTERED;
 	}
@@ -144,6 +164,24 @@ static enum outcome register_with_node(const struct options *options)
 	outcome = request_registration(&connection, options);
 	conversation_close(&connection);
 	return outcome;
+}
+
+/* Runs the program with another home node. Returns only if the program must start on this node. */
+static void run_at_other_home(const struct options *options, char **program)
+{
+	const char *words[8] = {"--home=chosen"};
+	int count = 1;
+
+	if (options->cpu != NULL)
+		words[count++] = strcmp(options->cpu, "native") == 0 ? "--native" : "--portable";
+	if (!options->automatic)
+		words[count++] = "--no-auto";
+	if (options->other_clusters)
+		words[count++] = "--other-clusters";
+	if (options->or_else_run)
+		words[count++] = "--or-else-run";
+	words[count] = "--";
+	run_on_other_node(ticket, words, program);
 }
 
 static bool is_elf(const char *path)
@@ -184,6 +222,7 @@ static int parse(int argc, char **argv, struct options *options)
 	static const struct option long_options[] = {{"portable", no_argument, NULL, 'p'},
 					      {"native", no_argument, NULL, 'n'},
 					      {"best", no_argument, NULL, 'b'},
+					      {"home", required_argument, NULL, 'm'},
 					      {"no-auto", no_argument, NULL, 'a'},
 					      {"other-clusters", no_argument, NULL, 'c'},
 					      {"or-else-run", no_argument, NULL, 'o'},
@@ -203,6 +242,13 @@ static int parse(int argc, char **argv, struct options *options)
 			break;
 		case 'b':
 			options->best = true;
+			break;
+		case 'm':
+			options->home = optarg;
+			if (strcmp(optarg, "best") != 0 && strcmp(optarg, "here") != 0 && strcmp(optarg, "chosen") != 0) {
+				print_error("--home must be best or here, not '%s'", optarg);
+				exit(EXIT_USAGE);
+			}
 			break;
 		case 'a':
 			options->automatic = false;
@@ -237,6 +283,11 @@ int main(int argc, char **argv)
 	int program = parse(argc, argv, &options);
 	enum outcome outcome = register_with_node(&options);
 
+	if (outcome == OTHER_HOME) {
+		run_at_other_home(&options, argv + program);
+		options.home = "here";
+		outcome = register_with_node(&options);
+	}
 	if (outcome != REGISTERED) {
 		if (!options.or_else_run)
 			return outcome == REFUSED ? EXIT_REFUSED : EX_UNAVAILABLE;

@@ -176,6 +176,7 @@ cluster.port=7800
 stream.port=7801
 seeds=$(seeds "$(site_of "$1")" 7800)
 run.directory=/run/fulcrum
+run.accept=all
 state.directory=$state/$1/state
 automation=$automation
 warm.up=${FULCRUM_LAB_WARM_UP:-yes}

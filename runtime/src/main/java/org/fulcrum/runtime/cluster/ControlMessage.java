@@ -9,6 +9,8 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.job.JobOwner;
+import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
@@ -75,6 +77,12 @@ public sealed interface ControlMessage {
      * the place.
      */
     record ReserveQuestion(long id, Reservation.Request request) implements Question {}
+
+    /** Asks the receiver to become the home node of a new job. */
+    record JobQuestion(long id, JobOwner owner) implements Question {}
+
+    /** Answer to {@link JobQuestion}. */
+    record JobAnswer(long id, JobTicket ticket) implements Answer {}
 
     /** Asks whether the receiver has these files. */
     record FilesQuestion(long id, List<FileIdentity> files) implements Question {}

@@ -20,6 +20,8 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
+import org.fulcrum.runtime.job.JobOwner;
+import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Peers;
@@ -354,6 +356,15 @@ public final class ControlPlane implements Peers, AutoCloseable {
                 id -> new ControlMessage.PlanQuestion(id, uid),
                 ControlMessage.PlanAnswer.class,
                 ControlMessage.PlanAnswer::plan);
+    }
+
+    /** Asks a node to become the home node of a new job. The future fails with {@link OperatorException}. */
+    public CompletableFuture<JobTicket> requestJob(String node, JobOwner owner) {
+        return ask(
+                node,
+                id -> new ControlMessage.JobQuestion(id, owner),
+                ControlMessage.JobAnswer.class,
+                ControlMessage.JobAnswer::ticket);
     }
 
     @Override

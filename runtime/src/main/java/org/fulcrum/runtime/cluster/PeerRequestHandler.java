@@ -11,6 +11,8 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.job.JobOwner;
+import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
@@ -47,6 +49,9 @@ public interface PeerRequestHandler {
 
     /** Compares files of another node with this node's files. Returns one result per file, in the same order. */
     List<FileIdentity.Match> compareFiles(List<FileIdentity> files) throws OperatorException;
+
+    /** Allows a caller on another node of this site to start one job here. */
+    JobTicket admitJob(JobOwner owner) throws OperatorException;
 
     /** Returns whether this node accepts guests of another site now. */
     boolean acceptsGuestsOf(String site);

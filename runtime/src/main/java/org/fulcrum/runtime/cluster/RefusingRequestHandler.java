@@ -11,6 +11,8 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.job.JobOwner;
+import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
@@ -57,6 +59,11 @@ record RefusingRequestHandler(String code, String text) implements PeerRequestHa
 
     @Override
     public List<FileIdentity.Match> compareFiles(List<FileIdentity> files) throws OperatorException {
+        throw refusal();
+    }
+
+    @Override
+    public JobTicket admitJob(JobOwner owner) throws OperatorException {
         throw refusal();
     }
 

@@ -81,6 +81,9 @@ final class RequestDispatcher {
                             from,
                             new ControlMessage.ReserveAnswer(id, handler.get().reserve(q.request())));
                 case ControlMessage.MoveQuestion q -> move(from, q);
+                case ControlMessage.JobQuestion q ->
+                    reply.accept(
+                            from, new ControlMessage.JobAnswer(id, handler.get().admitJob(q.owner())));
                 case ControlMessage.FilesQuestion q ->
                     reply.accept(
                             from,
@@ -123,6 +126,7 @@ final class RequestDispatcher {
             case ControlMessage.MoveQuestion q -> runsAt(site, q.pid());
             case ControlMessage.AvailabilityQuestion q -> false;
             case ControlMessage.PlanQuestion q -> false;
+            case ControlMessage.JobQuestion q -> false;
             case ControlMessage.FilesQuestion q -> handler.get().acceptsGuestsOf(site);
             case ControlMessage.MailQuestion q -> handler.get().mayAskForMailbox(site, q.query());
             case ControlMessage.TermsQuestion q -> false;

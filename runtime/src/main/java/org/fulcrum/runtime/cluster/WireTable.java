@@ -46,6 +46,8 @@ final class WireTable {
         kryo.register(ControlMessage.MailAnswer.class, mailAnswer(), 29);
         kryo.register(ControlMessage.FilesQuestion.class, FileLayouts.question(), 30);
         kryo.register(ControlMessage.FilesAnswer.class, FileLayouts.answer(), 31);
+        kryo.register(ControlMessage.JobQuestion.class, JobLayouts.question(), 32);
+        kryo.register(ControlMessage.JobAnswer.class, JobLayouts.answer(), 33);
         return kryo;
     }
 

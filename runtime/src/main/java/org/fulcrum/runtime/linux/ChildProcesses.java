@@ -14,7 +14,7 @@ public final class ChildProcesses {
     private ChildProcesses() {}
 
     /** Starts a process. When this method returns, the process executes its program. */
-    static Process start(ProcessBuilder builder) throws IOException {
+    public static Process start(ProcessBuilder builder) throws IOException {
         LOCK.readLock().lock();
         try {
             return builder.start();

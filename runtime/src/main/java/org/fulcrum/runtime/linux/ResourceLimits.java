@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -23,17 +24,7 @@ public final class ResourceLimits {
         RLIMIT_DATA, RLIMIT_STACK, RLIMIT_RSS, RLIMIT_MEMLOCK, RLIMIT_AS, RLIMIT_SIGPENDING, RLIMIT_CORE, RLIMIT_CPU
     };
 
-    /** Names in /proc/PID/limits of the limits that a body gets. The order is that of {@link #BODY_LIMITS}. */
-    private static final List<String> BODY_LIMIT_NAMES = List.of(
-            "Max data size",
-            "Max stack size",
-            "Max resident set",
-            "Max locked memory",
-            "Max address space",
-            "Max pending signals",
-            "Max core file size",
-            "Max cpu time");
-
+    private static final int RLIMIT_FSIZE = 1;
     private static final int RLIMIT_NOFILE = 7;
     private static final int NAME_COLUMNS = 26;
     private static final int LIMIT_BYTES = 16;
@@ -64,16 +55,37 @@ public final class ResourceLimits {
     public static List<Long> read(int pid) {
         List<Long> values = new ArrayList<>();
         values.add((long) Niceness.of(pid));
-        // Do not use prlimit(2): it needs CAP_SYS_RESOURCE if the program has just changed its user.
-        String text = ProcFs.text(pid, "limits").orElse("");
-        for (String name : BODY_LIMIT_NAMES) {
-            String line =
-                    text.lines().filter(l -> l.startsWith(name)).findFirst().orElseThrow(() -> unreadable(pid));
-            String[] words = line.substring(NAME_COLUMNS).strip().split(" +");
-            values.add(limit(words[0]));
-            values.add(limit(words[1]));
+        List<Long> limits = all(pid);
+        if (limits.isEmpty()) {
+            throw unreadable(pid);
+        }
+        for (int resource : BODY_LIMITS) {
+            values.addAll(limits.subList(2 * resource, 2 * resource + 2));
         }
         return values;
+    }
+
+    /**
+     * Returns the soft and the hard value of each limit, in the order of their numbers; -1 means unlimited. Empty if
+     * the process has ended.
+     */
+    public static List<Long> all(int pid) {
+        // Do not use prlimit(2): it needs CAP_SYS_RESOURCE if the program has just changed its user.
+        return ProcFs.text(pid, "limits")
+                .orElse("")
+                .lines()
+                .skip(1)
+                .flatMap(line -> Arrays.stream(
+                                line.substring(NAME_COLUMNS).strip().split(" +"))
+                        .limit(2))
+                .map(ResourceLimits::limit)
+                .toList();
+    }
+
+    /** Returns the limit RLIMIT_FSIZE in bytes, or -1 if there is no limit. */
+    public static long maxFileSize(int pid) {
+        List<Long> limits = all(pid);
+        return limits.isEmpty() ? -1 : limits.get(2 * RLIMIT_FSIZE);
     }
 
     /**

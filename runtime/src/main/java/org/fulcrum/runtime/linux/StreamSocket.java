@@ -221,6 +221,13 @@ public final class StreamSocket implements AutoCloseable {
     public synchronized void close() {
         if (!closed) {
             cut();
+            release();
+        }
+    }
+
+    /** Closes only this runtime's descriptor. The connection continues in a process that has a copy of it. */
+    public synchronized void release() {
+        if (!closed) {
             closed = true;
             Descriptors.close(fd);
         }

@@ -8,6 +8,7 @@ import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.home.FileServices;
 import org.fulcrum.runtime.home.ResultStore;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.ResourceLimits;
 import org.fulcrum.runtime.linux.SignalDescriptors;
 
 /** Creates the deputy loops. Each loop is a thread that receives the forwarded calls for one deputy. */
@@ -33,7 +34,7 @@ final class DeputyLoops {
                     link,
                     noCallsYet ? deputy.signalMasks() : SignalDescriptors.of(process.pid()),
                     process.forwardedCalls(),
-                    Limits.maxFileSize(process.pid()),
+                    ResourceLimits.maxFileSize(process.pid()),
                     new ResultStore(results, deputy.mirrors().slots()),
                     new FileServices(context.hashes(), process::preventWritesTo));
         } catch (IOException e) {

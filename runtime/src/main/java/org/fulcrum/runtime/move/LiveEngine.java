@@ -104,9 +104,9 @@ public final class LiveEngine implements Engine {
         return new LiveEngine(settings, peers);
     }
 
-    /** Returns the number of the stream port. */
-    public int streamPort() {
-        return server.port();
+    /** Returns the stream port. */
+    public StreamServer streamServer() {
+        return server;
     }
 
     @Override

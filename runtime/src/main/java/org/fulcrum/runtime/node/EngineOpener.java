@@ -1,7 +1,10 @@
 package org.fulcrum.runtime.node;
 
 import java.io.IOException;
+import java.util.function.Function;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.job.JobOwner;
+import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.node.config.NodeConfig;
@@ -17,8 +20,9 @@ public interface EngineOpener {
      * @param engine the engine
      * @param streamPort port at which the engine accepts streams from other nodes
      * @param cpu processor features of the node that programs may use
+     * @param jobTickets opens the stream port for one job of an owner
      */
-    record RunningEngine(Engine engine, int streamPort, CpuFeatures cpu) {}
+    record RunningEngine(Engine engine, int streamPort, CpuFeatures cpu, Function<JobOwner, JobTicket> jobTickets) {}
 
     /**
      * Starts the engine.

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.ObserverReport;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.operator.HomeNodeRequests;
+import org.fulcrum.runtime.node.operator.JobAdmission;
 import org.fulcrum.runtime.node.operator.PolicyCommands;
 import org.fulcrum.runtime.node.report.CpuSpeedMonitor;
 import org.fulcrum.runtime.node.report.DecisionLog;
@@ -142,7 +143,12 @@ public final class Node implements AutoCloseable {
             FileSurvey fileSurvey = new FileSurvey(inputs, engine);
             ScriptWatch scriptWatch = new ScriptWatch(peerEstimates);
             HomeNodeRequests homeRequests = new HomeNodeRequests(
-                    inputs, engine, membership.clusterState(), nodeDrain, new DrainPreview(inputs, engine, moves));
+                    inputs,
+                    engine,
+                    membership.clusterState(),
+                    nodeDrain,
+                    new DrainPreview(inputs, engine, moves),
+                    new JobAdmission(config.name(), config.jobRules(), opened.jobTickets()));
             requests.set(homeRequests);
             engine.setGuestCheck(steering::refusal);
             engine.onChange(changed -> membership.reportUrgently());
@@ -169,8 +175,8 @@ public final class Node implements AutoCloseable {
                     });
             nodeDrain.start();
             placement.start();
-            ClusterOperator.NodeParts shared =
-                    new ClusterOperator.NodeParts(homeRequests, engine, placement, new JobHosts(inputs));
+            ClusterOperator.NodeParts shared = new ClusterOperator.NodeParts(
+                    homeRequests, engine, placement, new JobHosts(inputs), config.jobRules());
             // The local socket opens last. All parts that answer local callers are ready by then.
             return new Node(
                     config, membership, Optional.of(new EngineParts(shared, nodeDrain, speedMonitor, decisionLog)));

@@ -1,7 +1,9 @@
 package org.fulcrum.runtime.node;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.job.JobReception;
 import org.fulcrum.runtime.linux.measure.CpuInfo;
 import org.fulcrum.runtime.move.EngineSettings;
 import org.fulcrum.runtime.move.LiveEngine;
@@ -16,6 +18,7 @@ final class Wiring {
     /** Starts the engine with the settings from a node's configuration. */
     static EngineOpener.RunningEngine startEngine(NodeConfig config, Peers peers) throws IOException {
         CpuFeatures cpu = CpuInfo.features().without(config.cpuHide());
+        Path programs = ProgramDirectory.of(config);
         LiveEngine engine = LiveEngine.start(
                 new EngineSettings(
                         config.name(),
@@ -24,12 +27,19 @@ final class Wiring {
                         config.streamPort(),
                         config.runDirectory(),
                         config.stateDirectory(),
-                        ProgramDirectory.of(config),
+                        programs,
                         cpu,
                         config.kernelHide(),
                         config.warmUp(),
                         config.stopRules().ownStayAway()),
                 peers);
-        return new EngineOpener.RunningEngine(engine, engine.streamPort(), cpu);
+        try {
+            JobReception jobs =
+                    new JobReception(engine.streamServer(), config.bindAddress(), programs, config.socketPath());
+            return new EngineOpener.RunningEngine(engine, engine.streamServer().port(), cpu, jobs::expect);
+        } catch (IOException failed) {
+            engine.close();
+            throw failed;
+        }
     }
 }

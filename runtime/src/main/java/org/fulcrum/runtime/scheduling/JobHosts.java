@@ -2,6 +2,7 @@ package org.fulcrum.runtime.scheduling;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.NodeReport;
@@ -37,13 +38,27 @@ public final class JobHosts {
      * @throws OperatorException {@code no-node} if no node accepts processes
      */
     public Map<String, Integer> select(int processes) throws OperatorException {
+        return select(processes, Set.of());
+    }
+
+    /**
+     * Selects the home node for a job with one process.
+     *
+     * @param excluded other nodes that have refused the job
+     */
+    public String selectHome(Set<String> excluded) throws OperatorException {
+        return select(1, excluded).keySet().iterator().next();
+    }
+
+    /** Synchronized, so that each selection counts as load for the next one. */
+    private synchronized Map<String, Integer> select(int processes, Set<String> excluded) throws OperatorException {
         if (processes < 0 || processes > Allocation.MAX_PROCESSES) {
             throw new OperatorException(
                     "bad-request",
                     "a job can have at most " + Allocation.MAX_PROCESSES + " processes, not " + processes);
         }
         List<MemberTable.Row<NodeReport>> members = inputs.rows().get().stream()
-                .filter(row -> row.report().site().equals(inputs.site()))
+                .filter(row -> row.report().site().equals(inputs.site()) && !excluded.contains(row.name()))
                 .toList();
         NodeReport own = inputs.ownReport(members);
         NodeView here = inputs.estimates().withExpectedProcesses(NodeViews.nodeView(own));

@@ -123,5 +123,8 @@ public final class Frames {
     /** Purpose of a connection: messages of one sender to one receiver (docs/messages.md, "The carrier's stream"). */
     public static final int PURPOSE_MAIL = 4;
 
+    /** Purpose of a connection: start, streams and signals of a job that a caller on another node starts here. */
+    public static final int PURPOSE_JOB = 5;
+
     private Frames() {}
 }

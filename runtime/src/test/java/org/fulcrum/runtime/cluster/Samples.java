@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.cluster;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.job.JobOwner;
+import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
@@ -56,6 +59,11 @@ final class Samples {
                         31, new MailboxLocation(MailboxLocation.Code.HERE, "", "10.0.0.2", 7801, "00112233")));
         all.put("FilesQuestion", new ControlMessage.FilesQuestion(32, List.of(new FileIdentity("/a", 3, "1:2", "ab"))));
         all.put("FilesAnswer", new ControlMessage.FilesAnswer(33, List.of(FileIdentity.Match.values())));
+        all.put(
+                "JobQuestion",
+                new ControlMessage.JobQuestion(
+                        34, new JobOwner(1000, 100, 5, Collections.nCopies(32, -1L), List.of(7))));
+        all.put("JobAnswer", new ControlMessage.JobAnswer(35, new JobTicket("10.0.0.2", 7801, "00")));
         all.put("Accepted", new ControlMessage.MoveAccepted(11));
         all.put("MoveEnded moved", new ControlMessage.MoveEnded(12, new MoveResult.Moved(COST)));
         all.put("MoveEnded refused", new ControlMessage.MoveEnded(13, new MoveResult.Refused(List.of(BLOCKER))));

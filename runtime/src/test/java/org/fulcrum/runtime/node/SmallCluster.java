@@ -17,6 +17,8 @@ import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.job.JobRules;
+import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import picocli.CommandLine;
@@ -82,11 +84,13 @@ public final class SmallCluster implements AutoCloseable {
                 false,
                 gateway,
                 NodeConfig.StopRules.DEFAULT,
-                recordDirectory);
+                recordDirectory,
+                JobRules.DEFAULT);
         Node node = Node.start(config, (c, peers) -> {
             ScriptedEngine engine = new ScriptedEngine(name, uid, peers);
             engines.put(name, engine);
-            return new EngineOpener.RunningEngine(engine, 7801, CpuFeatures.of(List.of("avx2")));
+            return new EngineOpener.RunningEngine(
+                    engine, 7801, CpuFeatures.of(List.of("avx2")), owner -> new JobTicket("127.0.0.1", 7801, ""));
         });
         nodes.put(name, node);
         if (seeds.isEmpty()) {

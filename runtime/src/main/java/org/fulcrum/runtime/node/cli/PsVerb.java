@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.cli;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
@@ -10,7 +11,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "ps",
-        description = "Shows the managed processes whose home is this node or that run here.",
+        description = "Shows the managed processes that were started here, have their home here, or run here.",
         footer = {
             "",
             "CPU        processor time over the last second where the process runs, percent of one core",
@@ -61,7 +62,8 @@ final class PsVerb extends Verb {
             return printRefusal(answer);
         }
         JsonObject snapshot = answer.getAsJsonObject("snapshot");
-        JsonArray processes = selectedProcesses(snapshot);
+        JsonArray processes = selectedProcesses(
+                snapshot, answer.has("startedHere") ? answer.getAsJsonArray("startedHere") : new JsonArray());
         if (json()) {
             print(processes);
         } else {
@@ -77,12 +79,13 @@ final class PsVerb extends Verb {
         return ExitStatus.DONE;
     }
 
-    private JsonArray selectedProcesses(JsonObject snapshot) {
+    private JsonArray selectedProcesses(JsonObject snapshot, JsonArray startedHere) {
         String self = snapshot.get("self").getAsString();
         JsonArray chosen = new JsonArray();
         for (JsonElement element : snapshot.getAsJsonArray("processes")) {
             JsonObject p = element.getAsJsonObject();
             if (all
+                    || startedHere.contains(new JsonPrimitive(Tables.text(p, "home") + ":" + p.get("pid")))
                     || Tables.text(p, "home").equals(self)
                     || Tables.text(p, "node").equals(self)) {
                 chosen.add(p);

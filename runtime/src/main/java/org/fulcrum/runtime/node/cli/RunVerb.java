@@ -18,15 +18,15 @@ import picocli.CommandLine.Parameters;
             "  fulcrum run -- xz -T2 big.tar",
             "  fulcrum run --native -- ./simulate   use all features of this processor; other nodes may lack some",
             "  fulcrum run --best -- ./render       run on the best node for the program",
+            "  fulcrum run --home best -- job.sh    start on the best node; needs a shared working directory",
             "  fulcrum run --no-auto -- python3 compute.py"
         })
 final class RunVerb implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "[FLAGS] -- PROG ARGS",
-            description =
-                    "Flags of fulcrum-run (--portable, --native, --best, --no-auto, --other-clusters, --or-else-run),"
-                            + " then the program and its arguments.")
+            description = "Flags of fulcrum-run (--portable, --native, --best, --home best|here, --no-auto,"
+                    + " --other-clusters, --or-else-run), then the program and its arguments.")
     private List<String> words = List.of();
 
     @Override

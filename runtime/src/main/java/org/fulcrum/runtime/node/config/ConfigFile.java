@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Properties;
@@ -24,6 +25,7 @@ import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.KernelFeature;
 
 /**
@@ -37,6 +39,8 @@ public final class ConfigFile {
             "cluster.port",
             "stream.port",
             "seeds",
+            "run.home",
+            "run.accept",
             "run.directory",
             "state.directory",
             "role",
@@ -120,7 +124,14 @@ public final class ConfigFile {
                                 .equals("stay")),
                 Optional.of(value("record.directory", ""))
                         .filter(directory -> !directory.isEmpty())
-                        .map(Path::of));
+                        .map(Path::of),
+                jobRules());
+    }
+
+    private JobRules jobRules() throws ConfigException {
+        String home = matching("run.home", "here", "here|best", "here or best");
+        String accept = matching("run.accept", "users", "none|users|all", "none, users or all");
+        return new JobRules(home.equals("best"), JobRules.Acceptance.valueOf(accept.toUpperCase(Locale.ROOT)));
     }
 
     private List<String> partners(String localSite) throws ConfigException {

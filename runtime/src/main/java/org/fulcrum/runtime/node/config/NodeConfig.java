@@ -11,6 +11,7 @@ import org.fulcrum.runtime.cluster.GroupTls;
 import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.KernelFeature;
 
 /**
@@ -45,6 +46,7 @@ import org.fulcrum.runtime.platform.KernelFeature;
  * @param stopRules {@code stop.guests} and {@code stop.own}: what happens to processes when the node stops normally
  * @param recordDirectory {@code record.directory}: directory for records of what the node knows and decides at each
  *     heartbeat; default: no records
+ * @param jobRules {@code run.home} and {@code run.accept}: jobs that start with another home node
  */
 public record NodeConfig(
         String name,
@@ -65,7 +67,8 @@ public record NodeConfig(
         boolean acceptsAllSites,
         Optional<RelaySettings> gateway,
         StopRules stopRules,
-        Optional<Path> recordDirectory) {
+        Optional<Path> recordDirectory,
+        JobRules jobRules) {
     /**
      * Decides where processes continue when the node stops normally.
      *

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.ControlPlane;
+import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.scheduling.JobHosts;
@@ -57,8 +58,10 @@ public final class ClusterOperator implements Operator {
      * @param engine manages the processes of the node, and knows their mailboxes
      * @param placement finds the best node for programs that start
      * @param jobHosts finds the best nodes for the processes of a job
+     * @param jobRules settings for jobs with another home node
      */
-    public record NodeParts(HomeNodeRequests homeRequests, Engine engine, Placement placement, JobHosts jobHosts) {}
+    public record NodeParts(
+            HomeNodeRequests homeRequests, Engine engine, Placement placement, JobHosts jobHosts, JobRules jobRules) {}
 
     public ClusterOperator(int uid, MemberParts member) {
         this.uid = uid;

@@ -23,6 +23,8 @@ import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.job.JobOwner;
+import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Engine;
@@ -49,6 +51,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     private final ClusterState clusterState;
     private final NodeDrain nodeDrain;
     private final DrainPreview drainPreview;
+    private final JobAdmission jobAdmission;
     private final ManualMoves manualMoves = new ManualMoves();
 
     public HomeNodeRequests(
@@ -56,7 +59,9 @@ public final class HomeNodeRequests implements PeerRequestHandler {
             Engine engine,
             ClusterState clusterState,
             NodeDrain nodeDrain,
-            DrainPreview drainPreview) {
+            DrainPreview drainPreview,
+            JobAdmission jobAdmission) {
+        this.jobAdmission = jobAdmission;
         this.inputs = inputs;
         this.nodeDrain = nodeDrain;
         this.drainPreview = drainPreview;
@@ -144,6 +149,11 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     @Override
     public List<FileIdentity.Match> compareFiles(List<FileIdentity> files) {
         return files.stream().map(engine::compareFile).toList();
+    }
+
+    @Override
+    public JobTicket admitJob(JobOwner owner) throws OperatorException {
+        return jobAdmission.admit(owner, nodeDrain.availability());
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.requests;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,8 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.job.JobTicket;
+import org.fulcrum.runtime.job.StartedJobs;
 import org.fulcrum.runtime.linux.PeerCredentials;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.move.ManagedMarker;
@@ -23,10 +26,10 @@ import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.socket.VerbHandler;
 
 /**
- * Handles the requests at the local socket. This class handles {@code register}, {@code adopt}, {@code snapshot},
- * {@code lanes}, {@code explain}, {@code migrate} and {@code terms}. {@link NodeVerbs} handles requests about nodes,
- * and {@link SelfService} handles requests of a process about itself. The rights of a caller depend only on the uid
- * that the kernel reports, never on the request.
+ * Handles the requests at the local socket. This class handles {@code register}, {@code started}, {@code adopt},
+ * {@code snapshot}, {@code lanes}, {@code explain}, {@code migrate} and {@code terms}. {@link NodeVerbs} handles
+ * requests about nodes, and {@link SelfService} handles requests of a process about itself. The rights of a caller
+ * depend only on the uid that the kernel reports, never on the request.
  */
 public final class LocalVerbs implements VerbHandler {
     private static final long PROGRESS_MILLIS = 500;
@@ -35,6 +38,7 @@ public final class LocalVerbs implements VerbHandler {
     private final ClusterOperator.MemberParts member;
     private final SelfService selfService;
     private final NodeVerbs nodeVerbs;
+    private final StartedJobs startedJobs = new StartedJobs();
 
     public LocalVerbs(ClusterOperator.MemberParts member) {
         this.member = member;
@@ -51,7 +55,8 @@ public final class LocalVerbs implements VerbHandler {
         return switch (verb) {
             case "register" -> register(operator, fields, caller);
             case "adopt" -> adopt(operator, fields.number("pid"), ProcessTerms.Change.NONE);
-            case "snapshot" -> LocalReplies.ok("snapshot", SnapshotJson.snapshot(operator.snapshot()));
+            case "started" -> started(fields, caller);
+            case "snapshot" -> snapshot(operator);
             case "lanes" -> lanes();
             case "explain" -> explain(operator, fields);
             case "migrate" -> migrate(operator, fields, progress);
@@ -78,6 +83,17 @@ public final class LocalVerbs implements VerbHandler {
                     "not-yours",
                     "cannot register pid " + pid + ": the caller is pid " + caller.pid() + "; use adopt instead");
         }
+        return switch (HomeChoice.of(member, fields, caller)) {
+            case HomeChoice.OtherNode(String node, JobTicket ticket) ->
+                LocalReplies.ok(
+                        "ticket",
+                        new JsonPrimitive(node + " " + ticket.host() + " " + ticket.port() + " " + ticket.token()));
+            case HomeChoice.ThisNode here -> registerHere(operator, fields, pid, here);
+        };
+    }
+
+    private JsonObject registerHere(ClusterOperator operator, RequestFields fields, int pid, HomeChoice.ThisNode here)
+            throws OperatorException {
         ProcessTerms.Change terms = new ProcessTerms.Change(
                 Optional.empty(), optionalBoolean(fields, "auto"), optionalBoolean(fields, "others"));
         JsonObject answer = adopt(operator, pid, terms);
@@ -90,8 +106,43 @@ public final class LocalVerbs implements VerbHandler {
         }
         answer.add("environment", environment);
         boolean best = fields.optionalText("best").filter("true"::equals).isPresent();
-        member.nodeParts().ifPresent(local -> local.placement().launched(new ProcessKey(member.self(), pid), best));
+        if (!here.isBest()) {
+            member.nodeParts().ifPresent(local -> local.placement().launched(new ProcessKey(member.self(), pid), best));
+        }
+        here.obstacle().ifPresent(reason -> answer.addProperty("notice", "the job starts on this node: " + reason));
         return answer;
+    }
+
+    /** Stores that the caller stands in for a job on another node. */
+    private JsonObject started(RequestFields fields, PeerCredentials caller) throws OperatorException {
+        startedJobs.add(caller.pid(), caller.uid(), fields.process("process", member.self()));
+        return LocalReplies.ok("pid", new JsonPrimitive(caller.pid()));
+    }
+
+    private JsonObject snapshot(ClusterOperator operator) {
+        JsonObject snapshot = SnapshotJson.snapshot(operator.snapshot());
+        JsonArray jobs = new JsonArray();
+        startedJobs.all().forEach(job -> jobs.add(job.toString()));
+        JsonObject answer = LocalReplies.ok("snapshot", snapshot);
+        answer.add("startedHere", jobs);
+        return answer;
+    }
+
+    /**
+     * Returns the process that a request names. The pid of a launcher stands for its job, if both have the same owner.
+     */
+    private ProcessKey process(RequestFields fields) throws OperatorException {
+        ProcessKey named = fields.process("process", member.self());
+        return named.home().equals(member.self())
+                ? startedJobs.jobOf(named.pid(), this::belongsTo).orElse(named)
+                : named;
+    }
+
+    private boolean belongsTo(ProcessKey job, int uid) {
+        return member.clusterState()
+                .homeReport(job.home(), job.pid())
+                .filter(report -> report.uid() == uid)
+                .isPresent();
     }
 
     /**
@@ -148,9 +199,7 @@ public final class LocalVerbs implements VerbHandler {
                     "bad-request", "nothing to change; give a class, --auto on|off or --other-clusters on|off");
         }
         return LocalReplies.ok(
-                "terms",
-                SnapshotJson.terms(
-                        LocalReplies.await(operator.changeTerms(fields.process("process", member.self()), change))));
+                "terms", SnapshotJson.terms(LocalReplies.await(operator.changeTerms(process(fields), change))));
     }
 
     private static JsonObject adopt(ClusterOperator operator, int pid, ProcessTerms.Change terms)
@@ -166,14 +215,12 @@ public final class LocalVerbs implements VerbHandler {
     private JsonObject explain(ClusterOperator operator, RequestFields fields) throws OperatorException {
         Optional<Destination> to = fields.optionalText("to").map(Destination::parse);
         return LocalReplies.ok(
-                "verdict",
-                SnapshotJson.verdict(
-                        LocalReplies.await(operator.explain(fields.process("process", member.self()), to))));
+                "verdict", SnapshotJson.verdict(LocalReplies.await(operator.explain(process(fields), to))));
     }
 
     private JsonObject migrate(ClusterOperator operator, RequestFields fields, Progress progress)
             throws OperatorException, IOException {
-        ProcessKey process = fields.process("process", member.self());
+        ProcessKey process = process(fields);
         boolean mismatch =
                 fields.optionalText("allowCpuMismatch").filter("true"::equals).isPresent();
         MoveOrder order = mismatch ? MoveOrder.PLAIN.withCpuMismatchAllowed() : MoveOrder.PLAIN;

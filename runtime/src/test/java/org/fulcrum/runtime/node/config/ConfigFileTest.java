@@ -15,6 +15,7 @@ import java.util.Set;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,8 @@ class ConfigFileTest {
                 "automation=manual",
                 "stop.guests=home",
                 "stop.own=stay",
+                "run.home=best",
+                "run.accept=none",
                 "record.directory=/var/x"));
         List<Seed> seeds = List.of(new Seed("10.0.0.1", 7800), new Seed("host-2", 99));
         assertEquals(
@@ -71,7 +74,8 @@ class ConfigFileTest {
                         false,
                         Optional.empty(),
                         new NodeConfig.StopRules(false, true),
-                        Optional.of(Path.of("/var/x"))),
+                        Optional.of(Path.of("/var/x")),
+                        new JobRules(true, JobRules.Acceptance.NONE)),
                 config);
     }
 
@@ -97,7 +101,8 @@ class ConfigFileTest {
                 false,
                 Optional.empty(),
                 NodeConfig.StopRules.DEFAULT,
-                Optional.empty());
+                Optional.empty(),
+                JobRules.DEFAULT);
         assertEquals(expected, config);
     }
 

@@ -24,6 +24,8 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.cluster.Reports;
 import org.fulcrum.runtime.core.balance.Parameters;
+import org.fulcrum.runtime.job.JobRules;
+import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.node.AllWelcome;
 import org.fulcrum.runtime.node.Policies;
 import org.fulcrum.runtime.node.ScriptedEngine;
@@ -74,7 +76,12 @@ class HomeNodeRequestsTest {
                 new AvailabilityFile(directory),
                 () -> {});
         requests = new HomeNodeRequests(
-                inputs, engine, clusterState, nodeDrain, new DrainPreview(inputs, engine, unusedMoves));
+                inputs,
+                engine,
+                clusterState,
+                nodeDrain,
+                new DrainPreview(inputs, engine, unusedMoves),
+                new JobAdmission("n1", JobRules.DEFAULT, owner -> new JobTicket("127.0.0.1", 7801, "")));
         engine.homes.add(ScriptedEngine.process("n1", 100, OWNER, "n1", Optional.empty()));
         engine.movesMayEnd.complete(null);
     }

@@ -1,0 +1,263 @@
+/*
+ * fulcrum-job: runs a job for a fulcrum-run on another node. The runtime starts one fulcrum-job per job:
+ *
+ *   fulcrum-job FD LAUNCHER SOCKET OWNER…
+ *
+ * FD is the runtime's descriptor of the connection. fulcrum-job copies it, becomes the owner (owner.h) and prints a
+ * line. From then on it does not need the runtime, so the job survives a restart. It reads the first frame only as the
+ * owner. Its child executes LAUNCHER, this node's fulcrum-run, which registers at SOCKET and becomes the program.
+ */
+#define _GNU_SOURCE
+#include <err.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#include "../self/conversation.h"
+#include "owner.h"
+#include "relay.h"
+#include "shared_files.h"
+
+/* Max size of arguments and environment together. The kernel allows at most 6 MiB (execve(2)). */
+#define MAX_TEXT_BYTES (8 << 20)
+
+enum { CONNECTION = 1, LAUNCHER, SOCKET, OWNER };
+
+/* A growing list of texts that ends with NULL. */
+struct texts {
+	char **items;
+	size_t count;
+};
+
+static struct texts arguments, variables;
+static struct job_start start;
+static int job_fds[STREAMS] = {-1, -1, -1};
+static pid_t job;
+static _Atomic bool job_ended;
+
+static void append(struct texts *list, const char *text)
+{
+	static size_t total_bytes;
+
+	total_bytes += strlen(text) + 1 + sizeof(char *);
+	list->items = reallocarray(list->items, list->count + 2, sizeof(char *));
+	if (total_bytes > MAX_TEXT_BYTES || list->items == NULL || (list->items[list->count++] = strdup(text)) == NULL)
+		errx(EX_DATAERR, "the arguments and the environment of the job are too large");
+	list->items[list->count] = NULL;
+}
+
+/* A program of another owner could be a trap, for example in a /tmp that the nodes do not share. */
+static bool has_program(const char *path, uid_t owner)
+{
+	struct stat file;
+
+	errno = EPERM;
+	return access(path, X_OK) == 0 && stat(path, &file) == 0 && file.st_uid == owner;
+}
+
+static bool reopen(const char *path, int flags, uint32_t stream)
+{
+	errno = EINVAL;
+	if (stream >= STREAMS || job_fds[stream] >= 0)
+		return false;
+	job_fds[stream] = open(path, flags | O_NOCTTY | O_CLOEXEC, 0);
+	return job_fds[stream] >= 0;
+}
+
+static void answer(bool done)
+{
+	channel_send(FRAME_RESULT, done ? 0 : errno, NULL, 0);
+}
+
+/* Handles the requests before the start. Returns false if fulcrum-run does not start the job here. */
+static bool await_start(void)
+{
+	const struct frame *frame;
+
+	answer(true);
+	while ((frame = channel_receive()) != NULL) {
+		switch (frame->type) {
+		case FRAME_FIND_LOCK:
+			answer(has_lock(frame->payload, frame->number));
+			break;
+		case FRAME_DIRECTORY:
+			answer(chdir(frame->payload) == 0);
+			break;
+		case FRAME_PROGRAM:
+			answer(has_program(frame->payload, (uid_t)frame->number));
+			break;
+		case FRAME_REOPEN:
+			answer(reopen(frame->payload, (int)(frame->number >> 32), (uint32_t)frame->number));
+			break;
+		case FRAME_ARGUMENT:
+			append(&arguments, frame->payload);
+			break;
+		case FRAME_VARIABLE:
+			append(&variables, frame->payload);
+			break;
+		case FRAME_START:
+			memcpy(&start, frame->payload, sizeof(start));
+			return frame->length == sizeof(start);
+		default:
+			errx(EX_PROTOCOL, "received a frame of type %d before the start", frame->type);
+		}
+	}
+	return false;
+}
+
+/* Prepares the job's descriptor of a stream. Returns the other end of its pipe, or -1 if it is not relayed. */
+static int open_stream(int stream)
+{
+	bool is_input = stream == STDIN_FILENO;
+	int ends[2];
+
+	if (start.modes[stream] == STREAM_REOPENED)
+		lseek(job_fds[stream], start.offsets[stream], SEEK_SET);
+	if (start.modes[stream] != STREAM_RELAYED)
+		return -1;
+	if (pipe2(ends, O_CLOEXEC) != 0 || fcntl(ends[is_input], F_SETFL, O_NONBLOCK) != 0)
+		err(EX_OSERR, "cannot create a pipe for the job");
+	job_fds[stream] = ends[!is_input];
+	return ends[is_input];
+}
+
+static void restore_signals(void)
+{
+	sigset_t blocked;
+
+	sigemptyset(&blocked);
+	for (int number = 1; number < NSIG; number++) {
+		signal(number, start.ignored_signals >> (number - 1) & 1 ? SIG_IGN : SIG_DFL);
+		if (start.blocked_signals >> (number - 1) & 1)
+			sigaddset(&blocked, number);
+	}
+	sigprocmask(SIG_SETMASK, &blocked, NULL);
+}
+
+static _Noreturn void become_job(int launcher, const char *socket)
+{
+	static char *no_variables[] = {NULL};
+
+	setpgid(0, 0);
+	prctl(PR_SET_PDEATHSIG, SIGKILL); /* without its parent, nobody would receive the job's output and status */
+	for (int stream = 0; stream < STREAMS; stream++)
+		if (dup2(job_fds[start.modes[stream] == STREAM_AS_OUTPUT ? STDOUT_FILENO : stream], stream) < 0)
+			close(stream);
+	environ = variables.items ?: no_variables;
+	if (strcmp(getenv("FULCRUM_SOCKET") ?: FULCRUM_DEFAULT_SOCKET, socket) != 0)
+		setenv("FULCRUM_SOCKET", socket, true);
+	umask(start.umask);
+	owner_apply_limits();
+	restore_signals();
+	fexecve(launcher, arguments.items, environ);
+	err(EX_OSERR, "cannot execute fulcrum-run");
+}
+
+/* Waits for the end of the job, and returns its status. The job stays a zombie, so that its pid is not reused. */
+static int await_status(void)
+{
+	siginfo_t change;
+
+	for (;;) {
+		if (waitid(P_PID, (id_t)job, &change, WEXITED | WSTOPPED | WNOWAIT) != 0)
+			err(EX_OSERR, "cannot wait for the job");
+		if (change.si_code != CLD_STOPPED)
+			return change.si_code == CLD_EXITED ? W_EXITCODE(change.si_status, 0) : change.si_status;
+		waitid(P_PID, (id_t)job, &change, WSTOPPED | WNOHANG);
+		channel_send(FRAME_STOPPED, 0, NULL, 0);
+	}
+}
+
+static void *report_end(void *unused)
+{
+	int status = await_status();
+	struct job_end end = {0};
+	int unread = 0;
+
+	for (int stream = STREAMS - 1; stream >= 0; stream--) {
+		if (start.modes[stream] == STREAM_REOPENED) {
+			end.offsets[stream] = lseek(job_fds[stream], 0, SEEK_CUR);
+			close(job_fds[stream]); /* NFS shows the data to other clients only after the close */
+		} else if (start.modes[stream] == STREAM_RELAYED && stream != STDIN_FILENO) {
+			close(job_fds[stream]);
+			relay_await_end(stream);
+		}
+	}
+	if (start.modes[STDIN_FILENO] == STREAM_RELAYED) {
+		end.input_bytes = relay_stop(STDIN_FILENO);
+		ioctl(job_fds[STDIN_FILENO], FIONREAD, &unread);
+		end.input_bytes -= unread;
+	}
+	job_ended = true;
+	channel_send(FRAME_EXITED, status, &end, sizeof(end));
+	return unused;
+}
+
+/* Returns true for the signals that terminals, shells and timeout(1) send to a whole process group. */
+static bool is_for_group(int number)
+{
+	return number == SIGHUP || number == SIGINT || number == SIGQUIT || number == SIGTERM || number == SIGCONT ||
+	       number == SIGTSTP || number == SIGTTIN || number == SIGTTOU || number == SIGWINCH;
+}
+
+static void run_job(int launcher, const char *socket)
+{
+	int pipes[STREAMS];
+	const struct frame *frame;
+
+	for (int stream = 0; stream < STREAMS; stream++)
+		pipes[stream] = open_stream(stream);
+	job = fork();
+	if (job < 0)
+		err(EX_OSERR, "cannot start the job");
+	if (job == 0)
+		become_job(launcher, socket);
+	setpgid(job, job);
+	channel_wait_without_timeout();
+	channel_send(FRAME_STARTED, job, NULL, 0);
+	for (int stream = 0; stream < STREAMS; stream++)
+		if (pipes[stream] >= 0)
+			(stream == STDIN_FILENO ? relay_to : relay_from)(stream, pipes[stream]);
+	start_thread(report_end, NULL);
+	while ((frame = channel_receive()) != NULL) {
+		if (frame->type == FRAME_SIGNAL)
+			kill(is_for_group((int)frame->number) ? -job : job, (int)frame->number);
+		relay_handle(frame);
+	}
+	if (!job_ended)
+		kill(-job, SIGKILL); /* fulcrum-run was killed, or its node is gone */
+}
+
+int main(int argc, char **argv)
+{
+	int runtime, connection, launcher;
+	sigset_t all;
+
+	if (argc <= OWNER)
+		errx(EX_USAGE, "only the runtime starts this program; use `fulcrum run --home best`");
+	setsid();
+	sigfillset(&all);
+	sigprocmask(SIG_SETMASK, &all, NULL);
+	runtime = (int)syscall(SYS_pidfd_open, getppid(), 0);
+	connection = (int)syscall(SYS_pidfd_getfd, runtime, atoi(argv[CONNECTION]), 0);
+	launcher = open(argv[LAUNCHER], O_PATH | O_CLOEXEC); /* the owner may have no access to its directory */
+	if (connection < 0 || launcher < 0)
+		err(EX_OSERR, "cannot take over the connection, or open %s", argv[LAUNCHER]);
+	close(runtime);
+	channel_adopt(connection);
+	owner_become(argc - OWNER, argv + OWNER);
+	(void)!write(STDOUT_FILENO, "\n", 1);
+	append(&arguments, "fulcrum-run");
+	if (await_start())
+		run_job(launcher, argv[SOCKET]);
+	return EXIT_SUCCESS;
+}

@@ -1,0 +1,16 @@
+/* Decides how the descriptors of fulcrum-run reach a job on another node. */
+#ifndef FULCRUM_STREAMS_H
+#define FULCRUM_STREAMS_H
+
+#include "channel.h"
+
+/* Returns an inherited descriptor above 2, which a job on another node would lack. Returns -1 if there is none. */
+int streams_find_extra_descriptor(void);
+
+/* Sets the modes and offsets of the standard streams. Makes the peer open the files that it can use directly. */
+void streams_prepare(struct job_start *start);
+
+/* Sets the file offsets to where the job has left them, for the commands that use these files next. */
+void streams_finish(const struct job_start *start, const struct job_end *end);
+
+#endif

@@ -1,0 +1,247 @@
+package org.fulcrum.lab;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonElement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Starts jobs with {@code fulcrum run --home best}. The nodes n1 and n3 are cordoned, so n2 is the best node whatever
+ * the load is. The node n3 has {@code run.home=best}, and the default of {@code run.accept}.
+ */
+@Tag("lab")
+@Tag("runtime.job")
+@Tag("native-btl.job")
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BestHomeTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String RUN = "fulcrum run --home best --";
+
+    private final Lab lab = Lab.up("t-best-home", 3, Map.of(), List.of("n3: run.home=best", "n3: run.accept=users"));
+    private final Path shared = lab.stateDirectory().resolve("shared files");
+
+    @BeforeAll
+    void prepare() {
+        lab.exec("n1", "mkdir", "-m", "777", shared.toString()).requireSuccess();
+        openOnly("n2");
+    }
+
+    @AfterAll
+    void down() {
+        lab.close();
+    }
+
+    private void openOnly(String open) {
+        SharedLab.NODES.forEach(node -> lab.fulcrum(node, node.equals(open) ? "undrain" : "cordon", node)
+                .requireSuccess());
+        for (String node : SharedLab.NODES) {
+            Waits.until(
+                    node + " knows the open node",
+                    TIMEOUT,
+                    () -> openNodes(node).equals(List.of(open)));
+        }
+    }
+
+    private List<String> openNodes(String asked) {
+        return lab.json(asked, "nodes").getAsJsonArray().asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .filter(node -> node.getAsJsonObject("standing")
+                        .get("state")
+                        .getAsString()
+                        .equals("OPEN"))
+                .map(node -> node.get("name").getAsString())
+                .toList();
+    }
+
+    /** Returns a command that runs a script in the shared directory. {@code $RUN} starts a job. */
+    private String[] command(String script) {
+        return new String[] {"env", "--default-signal", "-C", shared.toString(), "RUN=" + RUN, "bash", "-c", script};
+    }
+
+    private String output(String script) {
+        Lab.CommandResult result = lab.exec("n1", command(script));
+        assertEquals("", result.errors());
+        return result.requireSuccess().strip();
+    }
+
+    @Test
+    void jobHasTheRightsAndSettingsOfTheCaller() throws IOException {
+        Files.writeString(shared.resolve("settings.sh"), """
+                hostname; id; nice; umask; pwd; cat /proc/self/limits; grep -E 'Sig(Ign|Blk)|Cap(Eff|Prm)' /proc/self/status
+                printf '[%s]' "$ODD" "$@" | od -c; ls /proc/self/fd
+                """);
+        String script = """
+                umask 027; ulimit -n 77; ulimit -S -t 500; trap '' USR2; export ODD=$'a\\nb \\xff"'
+                nice -n 3 setpriv --reuid=65534 --regid=100 --groups=5,4000000000 %s sh settings.sh '' 'a b' --home
+                """;
+        assertEquals(output(script.formatted("")).replaceFirst("n1", "n2"), output(script.formatted(RUN)));
+    }
+
+    @Test
+    void pipesCarryAllBytesAndTheStatusArrives() {
+        assertEquals(output("seq 2000000 | cksum"), output("seq 2000000 | $RUN cat | cksum"));
+        Lab.CommandResult result = lab.exec("n1", command("$RUN sh -c 'hostname; echo error >&2; exit 42'"));
+        assertEquals(List.of(42, "n2\n", "error\n"), List.of(result.status(), result.text(), result.errors()));
+        assertEquals("1\n2\n3", output("$RUN sh -c 'echo 1; echo 2 >&2; echo 3' 2>&1 <&-"));
+        assertEquals("y\n141", output("$RUN yes | head -n 1; echo ${PIPESTATUS[0]}"));
+        assertEquals("late", output("$RUN sh -c '(sleep 0.3; echo late) &'"));
+    }
+
+    @Test
+    void outputThatCannotBeWrittenIsAnError() {
+        Lab.CommandResult result = lab.exec("n1", command("LC_ALL=C $RUN echo lost >/dev/full"));
+        assertEquals(74, result.status());
+        assertTrue(result.errors().contains("No space left on device"), result.errors());
+    }
+
+    @Test
+    void onlyFilesThatBothNodesSeeAreReopened() {
+        assertEquals(
+                shared + "/in\n" + shared + "/out",
+                output("touch in; $RUN readlink /proc/self/fd/{0,1} <in >out; cat out"));
+        lab.exec("n2", "touch", "/tmp/out").requireSuccess();
+        assertEquals("n2", output("$RUN hostname >/tmp/out; cat /tmp/out"));
+        assertEquals("", lab.exec("n2", "cat", "/tmp/out").requireSuccess());
+    }
+
+    @Test
+    void jobsThatShareAFileOffsetLoseNothing() {
+        assertEquals("a\nn2\nb", output("{ echo a; $RUN hostname; echo b; } >log; cat log"));
+        assertEquals("6006", output("for i in {1..6}; do $RUN seq 1000 & echo $i; done >log; wait; wc -l <log"));
+        for (String list : List.of("list", "/tmp/list")) {
+            assertEquals(
+                    "1 2\n3 4",
+                    output("seq 4 >%s; while read a; do $RUN sh -c 'read b; echo $0 $b' $a; done <%s"
+                            .formatted(list, list)));
+        }
+    }
+
+    @Test
+    void jobStartsHereWithTheReasonIfItCannotStartThere() {
+        assertStartsHere(
+                "cd /tmp; $RUN hostname; ls -A | grep '^.fulcrum-' || true", "/tmp is not the same directory on n2");
+        assertStartsHere(
+                "mkdir /tmp/own; cd /tmp/own; $RUN hostname", "cannot enter the working directory /tmp/own on n2");
+        assertStartsHere("cp /bin/hostname /tmp; $RUN /tmp/hostname", "n2 has no program /tmp/hostname");
+        assertStartsHere("$RUN cat <(hostname)", "descriptor 63 cannot reach n2");
+        assertStartsHere("unshare --map-root-user $RUN hostname", "user namespace");
+        assertEquals(127, lab.exec("n1", command("$RUN no-such-program")).status());
+        assertEquals(2, lab.exec("n1", "fulcrum", "run", "--home", "n2", "true").status());
+    }
+
+    private void assertStartsHere(String script, String reason) {
+        Lab.CommandResult result = lab.exec("n1", command(script));
+        assertEquals("n1\n", result.requireSuccess());
+        assertTrue(result.errors().contains(reason), result.errors());
+    }
+
+    @Test
+    void nodeAcceptsJobsOfRootOnlyIfConfigured() {
+        openOnly("n3");
+        try {
+            assertStartsHere("$RUN hostname", "n3 starts jobs of root only with run.accept=all");
+            assertEquals("n3", output("setpriv --reuid=65534 --regid=65534 --clear-groups $RUN hostname"));
+        } finally {
+            openOnly("n2");
+        }
+    }
+
+    @Test
+    void configuredDefaultDoesNotApplyToRanksOrOtherPlacements() {
+        String script =
+                "for o in -- --home=here --no-auto; do fulcrum run $o hostname; done; PMIX_RANK=0 fulcrum run hostname";
+        assertEquals("n2\nn3\nn3\nn3\n", lab.exec("n3", command(script)).requireSuccess());
+    }
+
+    @Test
+    void signalsReachTheJobWhileNobodyReadsItsOutput() {
+        assertEquals("n2\n9", output("""
+                mkfifo full; sleep 170 <full >/dev/null 2>&1 & reader=$!
+                $RUN sh -c 'trap "hostname >got; exit 9" USR1; yes & touch ready; wait' >full &
+                until [ -e ready ]; do sleep 0.05; done; kill -USR1 $!
+                until [ -s got ]; do sleep 0.05; done; cat got; kill $reader; wait $!; echo $?
+                """));
+    }
+
+    @Test
+    void killingTheLauncherKillsTheJobWithItsChildren() throws IOException {
+        Process job = lab.startCommand("n1", command("echo $$; exec $RUN sh -c 'sleep 4711 & wait'"));
+        BooleanSupplier childRuns =
+                () -> lab.exec("n2", "pgrep", "-fx", "sleep 4711").status() == 0;
+        Waits.until("the child runs", TIMEOUT, childRuns);
+        lab.exec("n1", "kill", "-9", job.inputReader().readLine()).requireSuccess();
+        Waits.until("the child has ended", TIMEOUT, () -> !childRuns.getAsBoolean());
+    }
+
+    @Test
+    void terminalStopsResumesAndInterruptsTheJob() throws IOException {
+        try (Terminal terminal = new Terminal(lab, "n1")) {
+            terminal.type("cd /; " + RUN + " sh -c 'echo on-$(hostname); exec sed -u s/ping/pong/'\n");
+            assertEquals("2", terminal.awaitText("on-n"));
+            terminal.type("\032");
+            terminal.awaitText("Stopped");
+            assertEquals(
+                    0,
+                    lab.exec("n2", "pgrep", "--runstates", "T", "-x", "sed|sh").status());
+            terminal.type("fg\nping 1\n");
+            assertEquals("1", terminal.awaitText("pong "));
+            terminal.type("\003");
+            Waits.until(
+                    "the launcher has ended",
+                    TIMEOUT,
+                    () -> lab.exec("n1", "pgrep", "fulcrum-run").status() != 0);
+            terminal.type("echo status $(($? + 1000))\n");
+            assertEquals("130", terminal.awaitText("status 1"));
+        }
+    }
+
+    @Test
+    void jobSurvivesBothRuntimesIsListedAndMoves() throws IOException, InterruptedException {
+        Process job =
+                lab.startCommand("n1", command("echo $$; exec $RUN sh -c 'echo $$; read line; echo $line; exit 7'"));
+        String launcher = job.inputReader().readLine();
+        String pid = job.inputReader().readLine();
+        for (String node : List.of("n1", "n2")) {
+            NodeRuntime runtime = new NodeRuntime(lab, node);
+            runtime.kill();
+            runtime.awaitEnd();
+            runtime.start("n1", "n2", "n3");
+        }
+        Waits.until(
+                "n1 lists the job",
+                TIMEOUT,
+                () -> lab.json("n1", "ps").getAsJsonArray().asList().stream()
+                        .map(JsonElement::getAsJsonObject)
+                        .anyMatch(p -> p.get("home").getAsString().equals("n2")
+                                && p.get("pid").getAsString().equals(pid)));
+        openOnly("n3");
+        try {
+            Waits.until(
+                    "the job can move",
+                    TIMEOUT,
+                    () -> lab.fulcrum("n1", "explain", launcher, "n3").status() == 0);
+            assertTrue(lab.fulcrum("n1", "migrate", launcher, "n3")
+                    .requireSuccess()
+                    .contains("from n2 to n3"));
+        } finally {
+            openOnly("n2");
+        }
+        job.outputWriter().append("still here\n").close();
+        assertEquals("still here", job.inputReader().readLine());
+        assertEquals(7, job.waitFor());
+    }
+}

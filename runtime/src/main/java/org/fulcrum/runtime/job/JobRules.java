@@ -1,0 +1,33 @@
+package org.fulcrum.runtime.job;
+
+import java.util.Optional;
+
+/**
+ * The settings of a node for jobs with another home node.
+ *
+ * @param bestHomeByDefault {@code run.home}: whether {@code fulcrum run} without {@code --home} chooses the best home
+ * @param acceptance {@code run.accept}: whose jobs other nodes may start on this node
+ */
+public record JobRules(boolean bestHomeByDefault, Acceptance acceptance) {
+    /** Jobs start where they are called. Other nodes may start jobs here, but not as root. */
+    public static final JobRules DEFAULT = new JobRules(false, Acceptance.USERS);
+
+    /** The owners whose jobs a node accepts. */
+    public enum Acceptance {
+        /** Nobody. */
+        NONE,
+        /** All users except root. */
+        USERS,
+        /** All users. */
+        ALL
+    }
+
+    /** Returns why the node refuses the jobs of a user; empty if it accepts them. */
+    public Optional<String> refusal(int uid) {
+        return switch (acceptance) {
+            case NONE -> Optional.of("has run.accept=none");
+            case USERS -> uid == 0 ? Optional.of("starts jobs of root only with run.accept=all") : Optional.empty();
+            case ALL -> Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,75 @@
+package org.fulcrum.runtime.node.requests;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.job.CallerRights;
+import org.fulcrum.runtime.job.JobOwner;
+import org.fulcrum.runtime.job.JobTicket;
+import org.fulcrum.runtime.linux.PeerCredentials;
+import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.node.operator.ClusterOperator;
+import org.fulcrum.runtime.scheduling.JobHosts;
+
+/** The home node for a program that a launcher registers. */
+sealed interface HomeChoice {
+    /** Max number of nodes that are asked. Each may take 5 s, and the launcher waits 20 s. */
+    int MAX_TRIES = 3;
+
+    /**
+     * The program starts on this node.
+     *
+     * @param isBest whether this node was chosen as the best node, so that the program needs no further placement
+     * @param obstacle why the program cannot start on a better node
+     */
+    record ThisNode(boolean isBest, Optional<String> obstacle) implements HomeChoice {}
+
+    /** The launcher must start the program on another node. */
+    record OtherNode(String node, JobTicket ticket) implements HomeChoice {}
+
+    /** Chooses the home node for a request {@code register}. */
+    static HomeChoice of(ClusterOperator.MemberParts member, RequestFields fields, PeerCredentials caller)
+            throws OperatorException {
+        Optional<ClusterOperator.NodeParts> node = member.nodeParts();
+        if (node.isEmpty()) {
+            return new ThisNode(false, Optional.empty());
+        }
+        boolean bestByDefault = node.get().jobRules().bestHomeByDefault() && !hasOwnPlacement(fields, caller);
+        return switch (fields.optionalText("home").orElse(bestByDefault ? "best" : "here")) {
+            case "here" -> new ThisNode(false, Optional.empty());
+            case "chosen" -> new ThisNode(true, Optional.empty());
+            case "best" -> best(member, node.get().jobHosts(), caller);
+            default -> throw new OperatorException("bad-request", "\"home\" must be best, here or chosen");
+        };
+    }
+
+    /** Returns true for {@code --best}, {@code --no-auto}, and for an MPI rank, which needs the daemon of its node. */
+    private static boolean hasOwnPlacement(RequestFields fields, PeerCredentials caller) {
+        return fields.optionalText("best").isPresent()
+                || fields.optionalText("auto").isPresent()
+                || ProcFs.environment(caller.pid()).containsKey("PMIX_RANK");
+    }
+
+    private static HomeChoice best(ClusterOperator.MemberParts member, JobHosts hosts, PeerCredentials caller) {
+        Map<String, String> refusals = new LinkedHashMap<>();
+        try {
+            JobOwner owner = CallerRights.of(caller);
+            while (refusals.size() < MAX_TRIES) {
+                String node = hosts.selectHome(refusals.keySet());
+                if (node.equals(member.self())) {
+                    break;
+                }
+                try {
+                    return new OtherNode(
+                            node, LocalReplies.await(member.controlPlane().requestJob(node, owner)));
+                } catch (OperatorException refused) {
+                    refusals.put(node, String.valueOf(refused.getMessage()));
+                }
+            }
+        } catch (OperatorException impossible) {
+            refusals.put(member.self(), String.valueOf(impossible.getMessage()));
+        }
+        return new ThisNode(refusals.isEmpty(), refusals.values().stream().findFirst());
+    }
+}
