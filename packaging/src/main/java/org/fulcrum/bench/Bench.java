@@ -18,13 +18,14 @@ public final class Bench {
     private static final String LAB = "bench";
     private static final int USAGE = 2;
     private static final String RESULTS = "packaging/bench/results";
-    private static final List<Benches.NamedBench> ALL =
-            Stream.concat(Benches.WITHOUT_MPI.stream(), Benches.MPI.stream()).toList();
+    private static final List<Benches.NamedBench> ALL = Stream.concat(
+                    Benches.BASIC.stream(), Benches.WITH_OWN_FILES.stream())
+            .toList();
 
     private final Set<String> selected = new LinkedHashSet<>();
     private final Path results = Path.of(System.getProperty("fulcrum.test.repository", "."), RESULTS);
     private final List<Measurement> measurements = new ArrayList<>();
-    private final List<Measurement> mpiMeasurements = new ArrayList<>();
+    private final List<Measurement> separateMeasurements = new ArrayList<>();
     private boolean quick;
     private boolean json;
 
@@ -70,7 +71,7 @@ public final class Bench {
 
             Measures Fulcrum on this machine, in a separate lab of two nodes. Most values are compared with a baseline,
             which is measured in the same run and between the same nodes. Prints a table and writes the results to
-            packaging/bench/results. Each bench with Open MPI has its own file there. The file "latest" contains the
+            packaging/bench/results. Each sweep and MPI bench has its own file there. The file "latest" contains the
             results of all other benches, and is written only if all benches have run.
 
               --only NAME   run only this bench; can be repeated, and the word --only can be omitted
@@ -97,7 +98,7 @@ public final class Bench {
         if (complete && selected.isEmpty() && !quick) {
             Results.write(results, "latest", measurements);
         }
-        measurements.addAll(mpiMeasurements);
+        measurements.addAll(separateMeasurements);
         System.out.println(json ? Results.json(measurements) : Results.table(measurements));
         return complete && measurements.stream().allMatch(Measurement::isGoalMet) ? 0 : 1;
     }
@@ -106,11 +107,11 @@ public final class Bench {
         System.err.println("bench: " + named.name() + ", " + named.description());
         try {
             List<Measurement> rows = named.bench().run(benches);
-            if (!Benches.MPI.contains(named)) {
+            if (!Benches.WITH_OWN_FILES.contains(named)) {
                 measurements.addAll(rows);
                 return true;
             }
-            mpiMeasurements.addAll(rows);
+            separateMeasurements.addAll(rows);
             if (!quick) {
                 Results.write(results, named.name(), rows);
             }

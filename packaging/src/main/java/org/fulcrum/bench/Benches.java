@@ -30,10 +30,10 @@ final class Benches {
     private static final int WARM_UP_SECONDS = 60;
 
     /**
-     * Benches without Open MPI, in the order in which they run. {@code small-move} must come before all other moves,
-     * because it measures the first move of a new node.
+     * Benches whose results share the file {@code latest}, in the order in which they run. {@code small-move} must come
+     * before all other moves, because it measures the first move of a new node.
      */
-    static final List<NamedBench> WITHOUT_MPI = List.of(
+    static final List<NamedBench> BASIC = List.of(
             new NamedBench("idle", "memory and CPU of a node at rest", Benches::idle),
             new NamedBench(
                     "small-move",
@@ -60,8 +60,16 @@ final class Benches {
                     "a job that needs more memory than its node has (paper, section 4.5)",
                     benches -> ClusterBenches.pressure(benches.effort)));
 
-    /** Benches with Open MPI. Each of them has its own result files. */
-    static final List<NamedBench> MPI = List.of(
+    /** Benches that have their own result files. */
+    static final List<NamedBench> WITH_OWN_FILES = List.of(
+            new NamedBench(
+                    "sweep",
+                    "twelve short jobs that start on one node, compared with GNU parallel; takes 17 minutes",
+                    benches -> Sweeps.shortJobs(benches.effort)),
+            new NamedBench(
+                    "sweep-long",
+                    "like sweep, with jobs of 1 to 5 minutes; takes 20 minutes",
+                    benches -> Sweeps.longJobs()),
             new NamedBench(
                     "mpi-moves",
                     "messages between ranks that are moved at random; each message is checked (paper, section 3.2)",

@@ -19,6 +19,7 @@ import java.util.List;
  * @param mpiMoves number of moves of ranks that exchange messages
  * @param mpiSeconds duration of one job with such ranks, in seconds
  * @param mpiRounds number of times that each job is timed; the jobs alternate
+ * @param sweepRounds number of orders in which the short jobs of a sweep run
  */
 record Effort(
         int batches,
@@ -33,10 +34,12 @@ record Effort(
         long pressureVisits,
         int mpiMoves,
         int mpiSeconds,
-        int mpiRounds) {
+        int mpiRounds,
+        int sweepRounds) {
     /** Repetitions for results that are published. */
-    static final Effort FULL = new Effort(40, 7, 5, 30, 10, 5, 120, List.of(1, 2, 3, 4, 6), 3, 2_000_000, 500, 60, 3);
+    static final Effort FULL =
+            new Effort(40, 7, 5, 30, 10, 5, 120, List.of(1, 2, 3, 4, 6), 3, 2_000_000, 500, 60, 3, 3);
 
     /** Repetitions for quick checks during development. */
-    static final Effort QUICK = new Effort(12, 3, 2, 10, 5, 2, 60, List.of(1, 2, 6), 1, 1_000_000, 50, 20, 1);
+    static final Effort QUICK = new Effort(12, 3, 2, 10, 5, 2, 60, List.of(1, 2, 6), 1, 1_000_000, 50, 20, 1, 1);
 }
