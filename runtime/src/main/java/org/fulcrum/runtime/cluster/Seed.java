@@ -12,11 +12,14 @@ public record Seed(String host, int port) {
     /** Default group port. */
     public static final int DEFAULT_PORT = 7800;
 
-    /** Parses {@code host} or {@code host[port]}. Returns empty if the text has neither form. */
-    public static Optional<Seed> parse(String text) {
+    /**
+     * Parses {@code host}, {@code host[port]} or {@code host:port}. Returns empty if the text has none of these forms.
+     */
+    public static Optional<Seed> parse(String word, int defaultPort) {
+        String text = word.replaceFirst("^([^:]*):([^:]*)$", "$1[$2]"); // an IPv6 address has at least two colons
         int bracket = text.indexOf('[');
         if (bracket < 0) {
-            return isHost(text) ? Optional.of(new Seed(text, DEFAULT_PORT)) : Optional.empty();
+            return isHost(text) ? Optional.of(new Seed(text, defaultPort)) : Optional.empty();
         }
         String host = text.substring(0, bracket);
         String rest = text.substring(bracket + 1);

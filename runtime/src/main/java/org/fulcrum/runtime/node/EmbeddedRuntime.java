@@ -112,7 +112,7 @@ public final class EmbeddedRuntime implements Connector {
     private static List<Seed> seeds(ConnectionSettings settings) throws OperatorException {
         List<Seed> seeds = new ArrayList<>();
         for (String text : settings.seeds()) {
-            seeds.add(Seed.parse(text)
+            seeds.add(Seed.parse(text, Seed.DEFAULT_PORT)
                     .orElseThrow(() -> new OperatorException(
                             "bad-seed", "seed '" + text + "' must be written as host or host[port]")));
         }

@@ -82,7 +82,7 @@ public final class ScenarioFile {
     public static ScenarioFile parse(String text) throws InvalidLineException {
         List<String> lines = text.lines().map(ScenarioFile::withoutComment).toList();
         int varies = 0;
-        while (varies < lines.size() && !lines.get(varies).startsWith("vary ")) {
+        while (varies < lines.size() && !lines.get(varies).matches("vary\\s.*")) {
             varies++;
         }
         if (varies == lines.size()) {

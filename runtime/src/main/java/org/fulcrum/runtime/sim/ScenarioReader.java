@@ -29,6 +29,7 @@ final class ScenarioReader {
     private final Map<String, List<String>> partners = new TreeMap<>();
     private final List<Scenario.JobGroup> demands = new ArrayList<>();
     private final List<Scenario.Change> changes = new ArrayList<>();
+    private long jobCount;
     private double until = Scenario.Settings.DEFAULT.untilSeconds();
     private double link = Scenario.Settings.DEFAULT.linkBytesPerSecond();
     private double noise = Scenario.Settings.DEFAULT.noise();
@@ -140,6 +141,12 @@ final class ScenarioReader {
         int count = s.count("number of jobs", MAX_JOBS);
         s.expect("on");
         List<Integer> homeNodes = nodeList(s);
+        if (!arrivals) {
+            jobCount += (long) count * homeNodes.size();
+        }
+        if (jobCount > MAX_JOBS) {
+            throw s.error("the scenario has " + jobCount + " jobs, because the number is per node; max is " + MAX_JOBS);
+        }
         Distribution length = null;
         Distribution first = new Distribution.Fixed(0);
         Distribution every = Scenario.JobGroup.NEVER;

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -174,5 +175,17 @@ class SimulationTest {
         String jobs = "nodes 2\nlink 100MB/s\njobs 2 on n1 length 5s";
         assertEquals(1, runText(jobs, "ours").moves());
         assertEquals(0, runText(jobs + " libraries 500MB", "ours").moves());
+    }
+
+    @Test
+    void scenarioMayHaveTabsButNotTooManyJobs() throws InvalidLineException {
+        assertEquals(
+                2,
+                ScenarioFile.parse("vary\tp\t1 2\nnodes 1\njobs p on n1 length 1s")
+                        .variants()
+                        .size());
+        InvalidLineException refused = assertThrows(
+                InvalidLineException.class, () -> ScenarioFile.parse("nodes 1000\njobs 100000 on all length 1s"));
+        assertTrue(String.valueOf(refused.getMessage()).contains("100000000 jobs"), refused::getMessage);
     }
 }

@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.PolicyText;
+import org.fulcrum.runtime.platform.TextFile;
 import org.fulcrum.runtime.sim.Experiment;
 import org.fulcrum.runtime.sim.Outcome;
 import org.fulcrum.runtime.sim.Recording;
@@ -127,7 +128,7 @@ final class SimulateVerb implements Callable<Integer> {
 
     private Optional<String> text() throws IOException {
         Path file = Path.of(scenario);
-        return Files.isRegularFile(file) ? Optional.of(Files.readString(file)) : Experiment.builtIn(scenario);
+        return Files.isRegularFile(file) ? Optional.of(TextFile.read(file)) : Experiment.builtIn(scenario);
     }
 
     private int read(String text) throws IOException {
@@ -136,7 +137,7 @@ final class SimulateVerb implements Callable<Integer> {
             ScenarioFile file = ScenarioFile.parse(text);
             if (parameters != null) {
                 source = parameters.toString();
-                file = file.with(PolicyText.parse(Files.readString(parameters)));
+                file = file.with(PolicyText.parse(TextFile.read(parameters)));
             }
             ScenarioFile parsed = file;
             return Experiment.hasVariable(file)
@@ -179,7 +180,7 @@ final class SimulateVerb implements Callable<Integer> {
             Replay replay = Replay.of(recording);
             org.fulcrum.runtime.core.balance.Parameters balance = parameters == null
                     ? org.fulcrum.runtime.core.balance.Parameters.DEFAULT
-                    : PolicyText.parse(Files.readString(parameters));
+                    : PolicyText.parse(TextFile.read(parameters));
             scenario = recorded.getFirst().toString();
             return outcomes(
                     name -> Experiment.runReplay(replay, name, balance, seed, stopwatch()),

@@ -4,9 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +25,9 @@ import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
+import org.fulcrum.runtime.linux.KernelFiles;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.platform.TextFile;
 
 /**
  * Reads a {@link NodeConfig} from a properties file. Unknown keys are errors, because most of them are typing errors.
@@ -73,7 +74,7 @@ public final class ConfigFile {
     /** Reads and checks the file. */
     public static NodeConfig read(Path file) throws ConfigException {
         Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file)) {
+        try (Reader reader = new StringReader(TextFile.read(file))) {
             properties.load(reader);
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new ConfigException(file, "cannot be read: " + unreadable);
@@ -92,7 +93,7 @@ public final class ConfigFile {
                                 + String.join(", ", KEYS.stream().sorted().toList()));
             }
         }
-        List<Seed> seeds = seeds("seeds");
+        List<Seed> seeds = seeds("seeds", Seed.DEFAULT_PORT);
         String address = bindAddress(seeds);
         String cluster = matching("cluster.name", "fulcrum", NAME, "letters, digits, '.', '_', '-', at most 63");
         if (RESERVED_SITES.contains(cluster)) {
@@ -154,8 +155,9 @@ public final class ConfigFile {
     }
 
     private Optional<RelaySettings> gateway(String address) throws ConfigException {
-        List<Seed> gateways = seeds("site.gateways");
+
         int port = port("site.port", RelaySettings.DEFAULT_PORT);
+        List<Seed> gateways = seeds("site.gateways", port);
         boolean candidate =
                 gateways.stream().anyMatch(g -> g.port() == port && OwnAddress.resolvesTo(g.host(), address));
         return gateways.isEmpty() ? Optional.empty() : Optional.of(new RelaySettings(candidate, port, gateways));
@@ -181,11 +183,11 @@ public final class ConfigFile {
         }
     }
 
-    private List<Seed> seeds(String key) throws ConfigException {
+    private List<Seed> seeds(String key, int defaultPort) throws ConfigException {
         List<Seed> seeds = new ArrayList<>();
         for (String word : value(key, "").split(",", -1)) {
             if (!word.isBlank()) {
-                seeds.add(Seed.parse(word.strip())
+                seeds.add(Seed.parse(word.strip(), defaultPort)
                         .orElseThrow(() -> new ConfigException(
                                 file, key, word.strip(), "host or host[port], separated by commas")));
             }
@@ -279,15 +281,16 @@ public final class ConfigFile {
         return text;
     }
 
+    /** Returns the value of a key. A {@code #} after a space begins a comment. */
     private String value(String key, String defaultValue) {
-        return properties.getProperty(key, defaultValue).strip();
+        return properties
+                .getProperty(key, defaultValue)
+                .replaceFirst("\\s#.*", "")
+                .strip();
     }
 
+    /** Returns the name of this machine. Asks the kernel, because the name may be missing in DNS. */
     private static String hostName() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException unnamed) {
-            return "";
-        }
+        return KernelFiles.read(Path.of("/proc/sys/kernel/hostname")).strip();
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
@@ -119,6 +121,9 @@ class ConfigFileTest {
         "seeds,'10.0.0.1,a[0]',host or host[port]",
         "seeds,10.0.0.1[99,host or host[port]",
         "role,boss,node or observer",
+        "run.home,n2,here or best",
+        "run.accept,yes,users or all",
+        "seeds,10.0.0.1:x,host or host[port]",
         "warm.up,maybe,yes or no",
         "stop.guests,kill,move or home",
         "stop.own,leave,home or stay",
@@ -167,5 +172,24 @@ class ConfigFileTest {
         String message = String.valueOf(assertThrows(ConfigException.class, () -> ConfigFile.read(missingFile))
                 .getMessage());
         assertTrue(message.startsWith(missingFile + ": cannot be read"), message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "ISO-8859-1, false"})
+    void fileIsReadAsPeopleTypeAndSaveIt(Charset charset, boolean byteOrderMark) throws Exception {
+        String text = """
+        node.name=n1
+        # Größe
+        state.directory=/var/a#b   # kept over reboots
+        seeds=127.0.0.1:7900,::1
+        site.gateways=127.0.0.1
+        """;
+        NodeConfig config =
+                ConfigFile.read(Files.writeString(file(""), (byteOrderMark ? "\uFEFF" : "") + text, charset));
+        assertEquals("n1", config.name());
+        assertEquals(Path.of("/var/a#b"), config.stateDirectory());
+        assertEquals(List.of(new Seed("127.0.0.1", 7900), new Seed("::1", 7800)), config.seeds());
+        assertEquals(
+                Optional.of(new RelaySettings(true, 7802, List.of(new Seed("127.0.0.1", 7802)))), config.gateway());
     }
 }

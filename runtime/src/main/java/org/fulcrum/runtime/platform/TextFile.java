@@ -1,0 +1,30 @@
+package org.fulcrum.runtime.platform;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads text files as editors save them. */
+public final class TextFile {
+    private TextFile() {}
+
+    /** Returns the text of a file in UTF-8, in UTF-16 with a byte order mark, or else in Latin-1. Omits the mark. */
+    public static String read(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString()
+                    .replaceFirst("^\uFEFF", "");
+        } catch (CharacterCodingException notUtf8) {
+            String text = new String(bytes, StandardCharsets.ISO_8859_1);
+            return text.startsWith("\377\376") || text.startsWith("\376\377")
+                    ? new String(bytes, StandardCharsets.UTF_16)
+                    : text;
+        }
+    }
+}
