@@ -24,6 +24,8 @@
 #include "../self/conversation.h"
 
 #define ANSWER_TIMEOUT_MILLIS 20000
+#define BUSY_PAUSE_MILLIS 200
+#define MAX_BUSY_TRIES 300
 #define MAX_ANSWER_BYTES (64 * 1024)
 
 /* Exit statuses as in sh(1) and env(1). */
@@ -38,7 +40,7 @@ struct options {
 	bool or_else_run; /* true to run the program even if no node manages it */
 };
 
-enum outcome { REGISTERED, REFUSED, NO_NODE, OTHER_HOME };
+enum outcome { REGISTERED, REFUSED, NO_NODE, BUSY, OTHER_HOME };
 
 /* For OTHER_HOME: where and with which token the program can start. */
 static const char *ticket;
@@ -129,7 +131,8 @@ static void set_environment(char *answer)
 
 static enum outcome request_registration(struct conversation *connection, const struct options *options)
 {
-	char *answer = send_request(connection, options) ? conversation_receive(connection) : NULL;
+	/* A busy node answers and closes the connection without reading the request. */
+	char *answer = send_request(connection, options) || errno == EPIPE ? conversation_receive(connection) : NULL;
 
 	if (answer == NULL) {
 		print_error("the node at %s does not answer: %s", conversation_socket_path(), strerror(errno));
@@ -146,11 +149,13 @@ static enum outcome request_registration(struct conversation *connection, const 
 		set_environment(answer);
 		return REGISTERED;
 	}
+	if (strstr(answer, "\"code\":\"busy\"") != NULL)
+		return BUSY;
 	explain_refusal(answer);
 	return REFUSED;
 }
 
-static enum outcome register_with_node(const struct options *options)
+static enum outcome try_to_register(const struct options *options)
 {
 	static char buffer[MAX_ANSWER_BYTES]; /* static, because putenv(3) stores pointers into it */
 	struct conversation connection;
@@ -164,6 +169,20 @@ static enum outcome register_with_node(const struct options *options)
 	outcome = request_registration(&connection, options);
 	conversation_close(&connection);
 	return outcome;
+}
+
+/* A loop over input files can start more programs at once than the node has connections. These programs wait. */
+static enum outcome register_with_node(const struct options *options)
+{
+	for (int tries = 0; tries < MAX_BUSY_TRIES; tries++) {
+		enum outcome outcome = try_to_register(options);
+
+		if (outcome != BUSY)
+			return outcome;
+		usleep(BUSY_PAUSE_MILLIS * 1000);
+	}
+	print_error("refused: the node has had too many callers for %d s", MAX_BUSY_TRIES * BUSY_PAUSE_MILLIS / 1000);
+	return REFUSED;
 }
 
 /* Runs the program with another home node. Returns only if the program must start on this node. */

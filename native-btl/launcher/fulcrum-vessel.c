@@ -157,6 +157,7 @@ static struct request parse(int argc, char **argv)
 int main(int argc, char **argv)
 {
     struct request o = parse(argc, argv);
+    setpgid(0, 0); /* Ctrl-C in the runtime's terminal must not reach the body */
     if (unshare(CLONE_NEWUSER) != 0)
         fail("new user namespace");
     printf("user %d\n", getpid());
