@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -80,9 +81,13 @@ public final class FileHashes implements AutoCloseable {
      */
     private void hash(String path, FileStamp stamp) {
         try {
-            Process child =
-                    ChildProcesses.start(new ProcessBuilder("nice", "-n", "39", "sha256sum", "--zero", "--", path)
+            Process child = ChildProcesses.start(
+                    new ProcessBuilder("nice", "-n", "39", "xargs", "-0", "sha256sum", "--zero", "--")
                             .redirectErrorStream(true));
+            try (OutputStream name =
+                    child.getOutputStream()) { // Java would convert an argument to the locale's charset
+                name.write(path.getBytes(StandardCharsets.ISO_8859_1));
+            }
             String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (child.waitFor() != 0 || output.length() < HASH_DIGITS) {
                 throw new IOException(output.strip());

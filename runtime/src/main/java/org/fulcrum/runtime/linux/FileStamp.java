@@ -3,7 +3,6 @@ package org.fulcrum.runtime.linux;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Map;
@@ -30,7 +29,7 @@ record FileStamp(long inode, long size, FileTime modified, String text) {
     static Optional<FileStamp> of(String path) {
         try {
             Map<String, Object> file =
-                    Files.readAttributes(Path.of(path), "unix:dev,ino,size,lastModifiedTime,ctime,isRegularFile");
+                    Files.readAttributes(ProcFs.file(path), "unix:dev,ino,size,lastModifiedTime,ctime,isRegularFile");
             if (Boolean.TRUE.equals(file.get("isRegularFile"))
                     && file.get("ino") instanceof Long inode
                     && file.get("size") instanceof Long size
@@ -46,7 +45,7 @@ record FileStamp(long inode, long size, FileTime modified, String text) {
                 return Optional.of(new FileStamp(inode, size, modified, text));
             }
             return Optional.empty();
-        } catch (IOException | InvalidPathException | KernelException unreadable) {
+        } catch (IOException | IllegalArgumentException | KernelException unreadable) {
             return Optional.empty();
         }
     }
@@ -55,7 +54,7 @@ record FileStamp(long inode, long size, FileTime modified, String text) {
      * Returns {@code f_fsid} of statfs(2). Unlike the device number, this id does not depend on the order of mounts.
      */
     private static String fileSystemId(String path) {
-        byte[] name = (path + "\0").getBytes(StandardCharsets.UTF_8);
+        byte[] name = (path + "\0").getBytes(StandardCharsets.ISO_8859_1);
         NativeMemory memory = new NativeMemory((long) STATFS_BYTES + name.length);
         memory.put(STATFS_BYTES, name, 0, name.length);
         Kernel.check(Kernel.call(Nr.STATFS, memory.at(STATFS_BYTES), memory.address()), "statfs");

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,22 @@ public final class ProcFs {
         } catch (IOException gone) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * Returns the file for an absolute path from /proc, which has one character per byte. Only a URI gives Java these
+     * bytes unchanged in every locale.
+     */
+    public static Path file(String path) {
+        StringBuilder uri = new StringBuilder(path.startsWith("/") ? "file://" : "file:///");
+        for (byte b : path.getBytes(StandardCharsets.ISO_8859_1)) {
+            if (b == '/') {
+                uri.append('/');
+            } else {
+                uri.append('%').append(HexFormat.of().toHexDigits(b));
+            }
+        }
+        return Path.of(URI.create(uri.toString()));
     }
 
     /** Returns a file of /proc/PID as bytes. */
@@ -78,7 +96,7 @@ public final class ProcFs {
 
     /** Parses a line of /proc/PID/maps. */
     static Vma parseMapping(String line) {
-        String[] words = line.split(" +", 6);
+        String[] words = line.split(" ", 6); // a single character needs no regular expression
         int dash = words[0].indexOf('-');
         String access = words[1];
         int protection = (access.charAt(0) == 'r' ? Vma.READ : 0)
@@ -92,7 +110,7 @@ public final class ProcFs {
                 Long.parseUnsignedLong(words[2], 16),
                 words[3],
                 Long.parseLong(words[4]),
-                words.length > 5 ? words[5] : "");
+                words.length > 5 ? words[5].stripLeading() : "");
     }
 
     /** Returns the thread ids of a process, ascending. Empty if the process has ended. */

@@ -61,7 +61,7 @@ final class ReadOnlyFiles {
     }
 
     private Path path(Vma file) {
-        return Path.of("/proc/" + process.pid() + "/root" + file.path());
+        return ProcFs.file("/proc/" + process.pid() + "/root" + file.path());
     }
 
     /**

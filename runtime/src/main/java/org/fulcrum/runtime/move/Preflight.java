@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.move;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,8 +17,7 @@ import org.fulcrum.runtime.platform.Vma;
 
 /** Checks whether a process at home can move, without changing the process. Thread-safe. */
 final class Preflight {
-    private static final int ELF_CLASS_OFFSET = 4;
-    private static final int ELF_32_BIT = 1;
+
     private static final int MANY_MAPPINGS = 20_000;
     private static final Pattern TIMER_OF_PROCESSOR_TIME = Pattern.compile("ClockID: (2|3|-\\d+)\\b");
 
@@ -91,12 +90,14 @@ final class Preflight {
         }
     }
 
+    /**
+     * Checks the auxiliary vector, because opening the program's file would cause inotify events. The vector begins
+     * with a small type number. In a 32-bit program, the second half of the first 8 bytes is already a value.
+     */
     private static void checkArchitecture(int pid, List<Reason> reasons) throws IOException {
-        try (RandomAccessFile program = new RandomAccessFile("/proc/" + pid + "/exe", "r")) {
-            program.seek(ELF_CLASS_OFFSET);
-            if (program.read() == ELF_32_BIT) {
-                reasons.add(Finding.THIRTY_TWO_BIT.blocker("process " + pid + " is a 32-bit program"));
-            }
+        ByteBuffer vector = ByteBuffer.wrap(ProcFs.bytes(pid, "auxv"));
+        if (vector.limit() >= Long.BYTES && vector.getInt(Integer.BYTES) != 0) {
+            reasons.add(Finding.THIRTY_TWO_BIT.blocker("process " + pid + " is a 32-bit program"));
         }
     }
 

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.wire;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.FileLeases;
+import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;
 
@@ -72,7 +72,7 @@ public final class MissingFiles {
     /** Returns the number of readable bytes of a mapping. Pages beyond the end of the file cannot be read. */
     private static long existingBytes(Vma v) {
         try {
-            long size = Files.size(Path.of(v.path()));
+            long size = Files.size(ProcFs.file(v.path()));
             long from = Math.max(0, size - v.offset());
             return Math.min(v.length(), (from + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES);
         } catch (IOException gone) {

@@ -103,4 +103,15 @@ class FileHashesTest {
         Files.setLastModifiedTime(fileB, FileTime.fromMillis(MODIFIED.toMillis() + 1));
         assertEquals(Match.DIFFERENT, identity(fileA).match(identity(fileB)));
     }
+
+    @Test
+    void nameMayContainAnyBytes() throws IOException, InterruptedException {
+        assertEquals(
+                0,
+                new ProcessBuilder("sh", "-c", "printf abc >$0/$(printf 'gr\\303\\266\\377')", state.toString())
+                        .start()
+                        .waitFor());
+        FileIdentity remote = new FileIdentity(state + "/gr\303\266\377", 3, "", HASH_OF_ABC);
+        Await.until("the files are equal", () -> hashes.compare(remote) == Match.SAME);
+    }
 }
