@@ -49,8 +49,8 @@ final class SweepLab implements AutoCloseable {
     /** Starts all jobs at once with {@code fulcrum run}. */
     Run withFulcrum(List<String> jobs, String options) throws IOException, InterruptedException {
         return run(jobs, """
-                while read -r job; do fulcrum run %s -- ./job $job >out.$((++n)) </dev/null & pids+=($!); done <jobs
-                for pid in "${pids[@]}"; do wait $pid; done""".formatted(options));
+                while read -r job; do n=$((n + 1)); fulcrum run %s -- ./job $job >out.$n </dev/null & all+=" $!"; done <jobs
+                for pid in $all; do wait $pid; done""".formatted(options));
     }
 
     /** Runs the jobs with GNU parallel, two per node at a time. The jobs on n1 need no ssh. */
