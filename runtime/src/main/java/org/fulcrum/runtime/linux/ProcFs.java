@@ -61,6 +61,27 @@ public final class ProcFs {
         return Path.of(URI.create(uri.toString()));
     }
 
+    /**
+     * Returns the number of reads and writes of a process and its ended children; 0 if the kernel does not count them.
+     */
+    public static long readsAndWrites(int pid) {
+        String io = text(pid, "io").orElse("");
+        return KernelText.field(io, "syscr:").orElse(0)
+                + KernelText.field(io, "syscw:").orElse(0);
+    }
+
+    /**
+     * Returns whether a process has waited for a child. Even the shortest child has page faults, which its parent
+     * inherits.
+     */
+    public static boolean hadChildren(int pid) {
+        try {
+            return !stat(pid)[8].equals("0");
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
     /** Returns a file of /proc/PID as bytes. */
     public static byte[] bytes(int pid, String name) throws IOException {
         return Files.readAllBytes(path(pid, name));

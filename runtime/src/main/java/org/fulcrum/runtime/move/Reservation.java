@@ -74,6 +74,11 @@ public final class Reservation {
         return Stream.of(Finding.values()).anyMatch(finding -> finding.causes(reason) && !finding.dependsOnTarget());
     }
 
+    /** Returns true if the target has refused a move because its load or memory has just changed. */
+    public static boolean dependsOnLoad(Reason reason) {
+        return Finding.UNWELCOME.causes(reason);
+    }
+
     /** Lifetime of a token, in milliseconds. */
     public static final long TOKEN_LIFE_MILLIS = 60_000;
 }

@@ -30,6 +30,12 @@ public final class NodeViews {
      */
     private static final double MAX_WAITING_PART = 0.95;
 
+    /** A process with this demand, in cores, computes even if it gets almost no CPU time. */
+    private static final double ALWAYS_RUNNABLE = 0.75;
+
+    /** A process with a lower demand computes only if it uses this much of a core, in percent. */
+    private static final double MIN_CPU_PERCENT = 3;
+
     private NodeViews() {}
 
     /**
@@ -106,8 +112,8 @@ public final class NodeViews {
             long residentMillis,
             String stayReason,
             long missingFileBytes) {
-        double demand = guest.map(GuestReport::demand)
-                .or(() -> home.map(HomeReport::demand))
+        double demand = guest.map(g -> usefulDemand(g.demand(), g.cpuPercent()))
+                .or(() -> home.map(h -> usefulDemand(h.demand(), h.cpuPercent())))
                 .orElse(0.0);
         double workedSeconds = guest.map(GuestReport::cpuSeconds).orElse(0.0)
                 + home.map(HomeReport::cpuSeconds).orElse(0.0);
@@ -127,6 +133,14 @@ public final class NodeViews {
                 residentMillis,
                 stayReason,
                 home.map(h -> h.terms().otherSites()).orElse(false));
+    }
+
+    /**
+     * Returns the demand of a process without the waits that only wake-ups cause. On a crowded node, the reader of a
+     * pipe waits for a processor after each line, but then hardly uses it.
+     */
+    private static double usefulDemand(double demand, double cpuPercent) {
+        return demand < ALWAYS_RUNNABLE && cpuPercent < MIN_CPU_PERCENT ? Math.min(demand, cpuPercent / 100) : demand;
     }
 
     /** Returns the key of the process with an id from the balance. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.core.balance.KnownNode;
@@ -14,6 +15,7 @@ import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.SentProcesses;
 import org.fulcrum.runtime.core.balance.Trust;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.move.Reservation;
 
 /**
  * This node's estimates about other nodes, as input for decisions. The reports of the other nodes are corrected in two
@@ -101,7 +103,13 @@ public final class PeerEstimates {
         trust.addObservation(node, promised, observed, clockMillis.getAsLong());
     }
 
-    /** Stores that a node has refused a process. */
+    /** Stores that a node has refused a process. A refusal because of load ends as soon as newer figures are known. */
+    synchronized void addRefusal(String process, String node, MoveResult.Refused refusal) {
+        boolean onlyLoad = refusal.reasons().stream().allMatch(Reservation::dependsOnLoad);
+        put(new PossibleMove(process, node), refusal.describe(), onlyLoad ? Steering.AVERAGE_MILLIS : REFUSAL_MILLIS);
+    }
+
+    /** Stores that the move of a process to a node has failed. */
     synchronized void addRefusal(String process, String node, String why) {
         put(new PossibleMove(process, node), why, REFUSAL_MILLIS);
     }

@@ -19,7 +19,7 @@ final class PendingPlacement {
     /**
      * Max time to wait until a program is ready to be placed, in milliseconds. After that, the program stays at home.
      */
-    static final long TIMEOUT_MILLIS = 10_000;
+    static final long TIMEOUT_MILLIS = 20_000;
 
     /**
      * CPU time that a program needs to load itself and its libraries, in milliseconds. A program that moves earlier
@@ -33,18 +33,26 @@ final class PendingPlacement {
      */
     static final long MAX_LOADING_MILLIS = 500;
 
+    /** After this many checks without new CPU time, only one in this many checks reads the process. */
+    private static final int IDLE_CHECKS = 8;
+
     private final ProcessKey key;
     private final boolean requestedByUser;
     private final Optional<String> launcher;
     private final long sinceNanos = System.nanoTime();
     private final long ticksBefore;
+    private final StartPhase startPhase = new StartPhase();
+    private long usedMillis;
     private long startNanos;
     private int retries;
+    private int idleChecks;
 
     /** The next step for the program. */
     enum State {
         /** Check the program again later. */
         WAITING,
+        /** Check the program again later, and keep it at home meanwhile: it is still loading. */
+        LOADING,
         /** Select a node for the program. */
         READY,
         /** Do nothing more: the program stays where it is. */
@@ -90,17 +98,32 @@ final class PendingPlacement {
         if (!mayMove || home.residency() != Residency.AT_HOME || millis(sinceNanos, now) > TIMEOUT_MILLIS) {
             return State.DONE;
         }
-        Optional<String> executable = ProcFs.executable(key.pid());
-        if (executable.isEmpty() || executable.equals(launcher)) {
-            return State.WAITING;
-        }
         if (startNanos == 0) {
+            Optional<String> executable = ProcFs.executable(key.pid());
+            if (executable.isEmpty() || executable.equals(launcher)) {
+                return State.WAITING;
+            }
             startNanos = now;
         }
-        boolean due = requestedByUser
-                ? hasUsed(LOADING_MILLIS) || millis(startNanos, now) >= MAX_LOADING_MILLIS
-                : hasUsed(MIN_USED_MILLIS) && computes();
-        return due ? State.READY : State.WAITING;
+        if (idleChecks++ >= IDLE_CHECKS && idleChecks % IDLE_CHECKS != 0 && !requestedByUser) {
+            return State.WAITING;
+        }
+        long usedBefore = usedMillis;
+        usedMillis = (ProcFs.cpuTicks(key.pid()) - ticksBefore) * 1_000 / ProcFs.TICKS_PER_SECOND;
+        if (requestedByUser) {
+            return usedMillis >= LOADING_MILLIS || millis(startNanos, now) >= MAX_LOADING_MILLIS
+                    ? State.READY
+                    : State.WAITING;
+        }
+        if (usedMillis == usedBefore) {
+            return State.WAITING;
+        }
+        idleChecks = 0;
+        if (!startPhase.isOver(usedMillis, ProcFs.readsAndWrites(key.pid()), ProcFs.hadChildren(key.pid()))
+                || usedMillis < MIN_USED_MILLIS) {
+            return State.LOADING;
+        }
+        return computes() ? State.READY : State.WAITING;
     }
 
     /** Returns false for a script, whose children do the work, and for a single thread that waits. */
@@ -108,11 +131,6 @@ final class PendingPlacement {
         return ProcStat.of(key.pid())
                 .filter(stat -> stat.childTicks() < stat.cpuTicks() && (stat.isRunnable() || stat.threads() > 1))
                 .isPresent();
-    }
-
-    private boolean hasUsed(long millis) {
-        long ticks = ProcFs.cpuTicks(key.pid()) - ticksBefore;
-        return ticks * 1_000 / ProcFs.TICKS_PER_SECOND >= millis;
     }
 
     private static long millis(long from, long to) {

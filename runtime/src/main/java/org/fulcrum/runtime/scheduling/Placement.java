@@ -52,6 +52,9 @@ public final class Placement implements AutoCloseable {
      */
     private static final long SLOW_POLL_INTERVAL_MILLIS = 100;
 
+    /** Time for which a loading program is not moved after it has used a processor, in milliseconds. */
+    private static final long LOADING_STAY_MILLIS = 1_000;
+
     /** Max number of nodes that are tried for one program. */
     private static final int MAX_TRIES = 3;
 
@@ -152,10 +155,14 @@ public final class Placement implements AutoCloseable {
         PendingPlacement.State state = home.map(program::check).orElse(PendingPlacement.State.DONE);
         switch (state) {
             case WAITING -> {}
+            case LOADING ->
+                inputs.estimates()
+                        .addShortStayReason(
+                                program.key().toString(), "it is still loading its files", LOADING_STAY_MILLIS);
             case READY -> place(program, assumedProcess(home.orElseThrow()));
             case DONE -> {}
         }
-        return state != PendingPlacement.State.WAITING;
+        return state == PendingPlacement.State.READY || state == PendingPlacement.State.DONE;
     }
 
     private void place(PendingPlacement program, ProcessView process) throws OperatorException {
@@ -283,7 +290,11 @@ public final class Placement implements AutoCloseable {
         boolean tryOtherNode = result instanceof MoveResult.Refused refused
                 && refused.reasons().stream().noneMatch(Reservation::dependsOnlyOnProcess);
         LOG.info("{} is not placed on {}: {}", program.key(), to, text);
-        inputs.estimates().addRefusal(process.id(), to, text);
+        if (result instanceof MoveResult.Refused refusal) {
+            inputs.estimates().addRefusal(process.id(), to, refusal);
+        } else {
+            inputs.estimates().addRefusal(process.id(), to, text);
+        }
         if (tryOtherNode && program.countRetry() + 1 < MAX_TRIES) {
             boolean unusedRoom = arrivals.offer(program);
         }

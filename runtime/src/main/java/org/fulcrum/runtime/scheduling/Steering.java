@@ -215,7 +215,7 @@ public final class Steering {
             inputs.estimates()
                     .addStayReason(decision.process(), processReason.get().text());
         } else {
-            inputs.estimates().addRefusal(decision.process(), decision.to(), refused.describe());
+            inputs.estimates().addRefusal(decision.process(), decision.to(), refused);
         }
     }
 

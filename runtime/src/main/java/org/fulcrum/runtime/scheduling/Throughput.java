@@ -22,6 +22,12 @@ final class Throughput {
      */
     static final long MIN_BYTES = 16L << 20;
 
+    /**
+     * Min part of a measured move in which the process is frozen. On a crowded node, each step of a move is slow, also
+     * before the freeze. Such a move would make a fast link seem 30 times slower.
+     */
+    private static final double MIN_FROZEN_PART = 0.8;
+
     /** Max number of stored nodes. If there are more, the least recently used node is removed. */
     static final int MAX_NODES = 1024;
 
@@ -45,7 +51,7 @@ final class Throughput {
 
     /** Updates the throughput after a move has ended. */
     void addMeasurement(LastMove cost) {
-        if (cost.bytes() < MIN_BYTES) {
+        if (cost.bytes() < MIN_BYTES || cost.frozenMillis() < MIN_FROZEN_PART * cost.totalMillis()) {
             return;
         }
         double millis = Math.max(MIN_MILLIS, cost.totalMillis() - Pace.FIXED_MOVE_SECONDS * 1e3);

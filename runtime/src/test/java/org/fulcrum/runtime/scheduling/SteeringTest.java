@@ -39,6 +39,7 @@ import org.fulcrum.runtime.platform.NodeReading;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node n1 has two cores and four busy programs. The nodes n2 and n3 are idle. */
 class SteeringTest {
@@ -370,11 +371,13 @@ class SteeringTest {
         assertEquals(1, orders.size());
     }
 
-    @Test
-    void waitingProcessDoesNotMakeRoomOnAFullNode() {
+    /** The process uses no CPU time. Its demand comes from waiting for a processor after each wake-up. */
+    @ParameterizedTest
+    @ValueSource(doubles = {0.05, 0.4})
+    void waitingProcessDoesNotMakeRoomOnAFullNode(double demand) {
         setIdleReports("n2");
-        runTwoRounds(
-                crowdedWith(Reports.home("n1", 11).demand(0.05).cpuSeconds(600).build()));
+        runTwoRounds(crowdedWith(
+                Reports.home("n1", 11).demand(demand).cpuSeconds(600).build()));
         assertEquals(List.of(), orders);
     }
 
@@ -413,5 +416,17 @@ class SteeringTest {
             runTwoRounds(own);
             assertEquals(missing > 0 ? 0 : 1, orders.size());
         }
+    }
+
+    @Test
+    void nodeThatRefusedBecauseOfItsLoadIsAskedAgainWithNewerFigures() {
+        setIdleReports("n2");
+        runTwoRounds(crowdedWith(home(11)));
+        orders.getFirst().end().complete(new MoveResult.Refused(List.of(Reason.blocker("unwelcome", "n2 is busy"))));
+        steering.runRound(crowdedWith(home(11)));
+        assertEquals(1, orders.size());
+        clock.addAndGet(Steering.AVERAGE_MILLIS);
+        steering.runRound(crowdedWith(home(11)));
+        assertEquals(2, orders.size());
     }
 }

@@ -40,4 +40,10 @@ class ThroughputTest {
         assertEquals(Throughput.ASSUMED_BYTES_PER_SECOND, throughput.to("first"));
         assertEquals(5e8, throughput.to("n0"), 1);
     }
+
+    @Test
+    void moveThatWasSlowBeforeTheFreezeIsNotMeasured() {
+        throughput.addMeasurement(new LastMove("n1", "n2", 23_000_000, 2_100, 1_200));
+        assertEquals(Throughput.ASSUMED_BYTES_PER_SECOND, throughput.to("n2"));
+    }
 }
