@@ -77,7 +77,8 @@
              more than one. -->
         <test.jvms>1</test.jvms>
         <window.jvms>1</window.jvms>
-        <surefire.jvm.options>--enable-native-access=ALL-UNNAMED</surefire.jvm.options>
+        <!-- The threads of the default collector would compete with the processes under test. -->
+        <surefire.jvm.options>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</surefire.jvm.options>
     </properties>
 
     <dependencyManagement>

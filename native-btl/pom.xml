@@ -50,6 +50,7 @@
                             <executable>make</executable>
                             <arguments>
                                 <argument>--no-print-directory</argument>
+                                <argument>-j2</argument>
                                 <argument>-C</argument>
                                 <argument>${project.basedir}/launcher</argument>
                                 <argument>OUT=${project.build.directory}/native</argument>
@@ -68,6 +69,7 @@
                             <executable>make</executable>
                             <arguments>
                                 <argument>--no-print-directory</argument>
+                                <argument>-j2</argument>
                                 <argument>-C</argument>
                                 <argument>${project.basedir}/self</argument>
                                 <argument>OUT=${project.build.directory}/native</argument>
@@ -86,6 +88,7 @@
                             <executable>make</executable>
                             <arguments>
                                 <argument>--no-print-directory</argument>
+                                <argument>-j2</argument>
                                 <argument>-C</argument>
                                 <argument>${project.basedir}/dicom</argument>
                                 <argument>OUT=${project.build.directory}/native</argument>
@@ -103,6 +106,7 @@
                             <executable>make</executable>
                             <arguments>
                                 <argument>--no-print-directory</argument>
+                                <argument>-j2</argument>
                                 <argument>-C</argument>
                                 <argument>${project.basedir}/openmpi</argument>
                                 <argument>OUT=${project.build.directory}/native</argument>
@@ -120,6 +124,7 @@
                             <executable>make</executable>
                             <arguments>
                                 <argument>--no-print-directory</argument>
+                                <argument>-j2</argument>
                                 <argument>-C</argument>
                                 <argument>${project.basedir}/gauge</argument>
                                 <argument>OUT=${project.build.directory}/native</argument>
