@@ -148,6 +148,7 @@ class MappedFilesTest {
             program.moveTo("n2");
             for (String file : List.of("/tmp/only-at-home", "/tmp/whole-parts", "/tmp/other")) {
                 assertEquals("mapped", program.evaluate("map('" + file + "')"));
+                assertEquals("None", program.evaluate("maps['" + file + "'].madvise(mmap.MADV_DONTNEED)"));
                 assertEquals("old text", program.evaluate("read('" + file + "')"));
             }
             assertEquals(0, program.homecomings());
@@ -168,6 +169,9 @@ class MappedFilesTest {
                     .startsWith("/tmp/lib/"));
             assertEquals("1.414213562373095048801688724", program.evaluate("__import__('_decimal').Decimal(2).sqrt()"));
             assertEquals(0, program.homecomings());
+            program.moveTo("n1");
+            assertEquals("True", program.evaluate("' /tmp/lib/_decimal' in open('/proc/self/maps').read()"));
+            assertEquals("3", program.evaluate("__import__('_decimal').Decimal(9).sqrt()"));
         }
     }
 

@@ -1,6 +1,9 @@
 package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.Errno;
@@ -45,6 +48,9 @@ final class FileMappings {
     private final BodyMappings mappings;
     private final CommandQueue commands;
     private final FileHashes hashes;
+
+    /** The body's descriptors of incomplete copies, by the notification of their call. Only for the tracer thread. */
+    private final Map<Long, Long> copies = new HashMap<>();
 
     /**
      * Creates the mappings of one body.
@@ -110,7 +116,7 @@ final class FileMappings {
         long mapped =
                 match == FileIdentity.Match.SAME ? change(() -> mappings.mapFile(file.path(), arguments)) : UNAVAILABLE;
         if (mapped == UNAVAILABLE && arguments[1] <= MAX_COPY_BYTES) {
-            mapped = change(() -> mappings.mapMemory(arguments));
+            mapped = change(() -> beginCopy(call, file));
             if (mapped >= 0) {
                 requestPart(call, 0, match == FileIdentity.Match.UNDECIDED);
                 return;
@@ -119,22 +125,43 @@ final class FileMappings {
         finish(call, mapped);
     }
 
+    private long beginCopy(PendingCall call, FileIdentity file) {
+        closeCopy(call); // after a restart of the home node's runtime, the call begins again
+        long fd = mappings.createCopy(file.path(), call.arguments()[5] + mappedBytes(call));
+        if (!Kernel.failed(fd)) {
+            copies.put(call.notification(), fd);
+        }
+        return fd;
+    }
+
+    private long copyOf(PendingCall call) {
+        return copies.getOrDefault(call.notification(), -1L);
+    }
+
+    private void closeCopy(PendingCall call) {
+        Optional.ofNullable(copies.remove(call.notification())).ifPresent(mappings::close);
+    }
+
+    private static long mappedBytes(PendingCall call) {
+        return Math.ceilDiv(call.arguments()[1], PAGE_BYTES) * PAGE_BYTES;
+    }
+
     private void requestPart(PendingCall call, long offset, boolean needsHash) throws IOException {
         long[] arguments = call.arguments().clone();
-        arguments[1] = Math.ceilDiv(arguments[1], PAGE_BYTES) * PAGE_BYTES;
+        arguments[1] = mappedBytes(call);
         arguments[2] = offset;
         arguments[3] = needsHash ? 1 : 0;
         send(call.forNewRequest(call.outs()), CallLayout.READ_MAPPING, arguments);
     }
 
     private void storePart(PendingCall call, long offset, byte[] part) throws IOException {
-        long stored = change(() -> mappings.write(call.arguments()[0] + offset, part));
+        long stored = change(() -> mappings.write(copyOf(call), call.arguments()[5] + offset, part));
         if (stored < 0) {
             finish(call, stored);
         } else if (part.length == CallLayout.MAPPING_PART_BYTES) {
             requestPart(call, offset + part.length, false);
         } else {
-            finish(call, change(() -> mappings.protect(call.arguments())));
+            finish(call, change(() -> mappings.map(copyOf(call), call.arguments())));
         }
     }
 
@@ -146,9 +173,12 @@ final class FileMappings {
 
     /** Answers a call that has reserved addresses. After a failure, releases these addresses. */
     private void finish(PendingCall call, long result) throws IOException {
-        if (result < 0) {
-            body.tracer().run(() -> release(call.arguments()));
-        }
+        body.tracer().run(() -> {
+            closeCopy(call);
+            if (result < 0) {
+                release(call.arguments());
+            }
+        });
         answer(call, result < 0 && context.residency().isFrozen() ? STOPPED : result);
     }
 

@@ -58,13 +58,12 @@ final class MappedFiles {
         arguments[3] = arguments[3] & ~(LOADING_FLAGS | MAP_FIXED_NOREPLACE) | MAP_FIXED;
         long mapped = mirrors.call(mirror, Nr.MMAP, arguments);
         Optional<Vma> mapping = Kernel.failed(mapped) ? Optional.empty() : mappingAt(mapped);
-        if (mapping.isEmpty() || !worksAway(mapping.get(), call)) {
+        List<FileIdentity> file = MissingFiles.identities(mapping.stream().toList(), files.hashes());
+        if (file.isEmpty() || !worksAway(mapping.orElseThrow(), call)) {
             results.send(call, Math.min(0, mapped));
             return;
         }
-        byte[] identity = Wire.fileIdentity(MissingFiles.identities(List.of(mapping.get()), files.hashes()).stream()
-                .findFirst()
-                .orElse(FileIdentity.UNNAMED));
+        byte[] identity = Wire.fileIdentity(file.getFirst());
         NativeMemory bytes = new NativeMemory(identity.length);
         bytes.put(0, identity, 0, identity.length);
         results.begin(call);
@@ -76,14 +75,9 @@ final class MappedFiles {
      * Returns whether a copy of the file is as good as the file. A shared mapping requires that nobody writes the file.
      */
     private boolean worksAway(Vma mapping, CallRequest call) {
-        Path descriptor = descriptor(call);
-        if (!mapping.fileBacked() || !Files.isRegularFile(descriptor)) {
-            return false;
-        }
         return !mapping.shared()
                 || mapping.isReadOnlySharedFile()
-                        && !mapping.deleted()
-                        && !isWritable(descriptor)
+                        && !isWritable(descriptor(call))
                         && files.preventWrites().test(mapping);
     }
 

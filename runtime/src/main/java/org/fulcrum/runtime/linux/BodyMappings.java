@@ -1,15 +1,15 @@
 package org.fulcrum.runtime.linux;
 
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.platform.Vma;
 
 /** Maps files of this node into a body while its program runs. All methods must run on the body's tracer thread. */
 public final class BodyMappings {
     private static final int MAP_PRIVATE = 2;
-    private static final int MAP_TYPE = 0xf;
+    private static final int MFD_CLOEXEC = 1;
     private static final int MAP_FIXED = 0x10;
     private static final int MAP_ANONYMOUS = 0x20;
     private static final int MAP_NORESERVE = 0x4000;
@@ -18,7 +18,6 @@ public final class BodyMappings {
     private static final int O_CLOEXEC = 0x8_0000;
 
     private final Body body;
-    private final RemoteMemory memory = new RemoteMemory();
 
     /** Creates the mappings of one body. */
     public BodyMappings(Body body) {
@@ -42,52 +41,72 @@ public final class BodyMappings {
         long unusedResult = body.callByCourier(Nr.MUNMAP, new long[] {address, length});
     }
 
+    /** Opens a file of this node in the body. Returns the descriptor, or a negative errno. */
+    private long open(String path) {
+        return body.callByCourier(Nr.OPENAT, new long[] {AT_CWD, text(path), O_CLOEXEC, 0});
+    }
+
     /**
-     * Maps a file of this node into the body.
+     * Creates a file in memory that stands for a file of the home node. Unlike anonymous memory, a mapping of this copy
+     * keeps its contents after MADV_DONTNEED.
+     *
+     * @param bytes size of the copy; only the parts that are written use memory
+     * @return the descriptor in the body, or a negative errno
+     */
+    public long createCopy(String path, long bytes) {
+        long fd = body.callByCourier(Nr.MEMFD_CREATE, new long[] {text(ProcFs.COPY_NAME + path), MFD_CLOEXEC});
+        if (!Kernel.failed(fd) && Kernel.failed(write(fd, bytes - 1, new byte[1]))) {
+            close(fd);
+            return -Errno.ENOMEM;
+        }
+        return fd;
+    }
+
+    /** Writes a part of a copy. Returns 0 or a negative errno. */
+    public long write(long fd, long offset, byte[] part) {
+        try (RandomAccessFile copy = new RandomAccessFile(
+                "/proc/" + body.process().hostTid(body.process().courier()) + "/fd/" + fd, "rw")) {
+            copy.seek(offset);
+            copy.write(part);
+            return 0;
+        } catch (IOException failed) {
+            return -Errno.ENOMEM;
+        }
+    }
+
+    /**
+     * Maps an open file into the body.
      *
      * @param arguments arguments of mmap(2); the file is mapped exactly at the given address
      * @return the address, or a negative errno
      */
+    public long map(long fd, long[] arguments) {
+        long flags = arguments[3] & ~MAP_FIXED_NOREPLACE | MAP_FIXED;
+        return body.callByCourier(
+                Nr.MMAP, new long[] {arguments[0], arguments[1], arguments[2], flags, fd, arguments[5]});
+    }
+
+    /** Maps a file of this node, with the arguments and the result of {@link #map}. */
     public long mapFile(String path, long[] arguments) {
-        Injection.Payload payload = body.process().injection().new Payload();
-        long at = payload.add((path + "\0").getBytes(StandardCharsets.ISO_8859_1));
-        payload.write();
-        long fd = body.callByCourier(Nr.OPENAT, new long[] {AT_CWD, at, O_CLOEXEC, 0});
+        long fd = open(path);
         if (Kernel.failed(fd)) {
             return fd;
         }
-        long flags = arguments[3] & ~MAP_FIXED_NOREPLACE | MAP_FIXED;
-        long mapped = body.callByCourier(
-                Nr.MMAP, new long[] {arguments[0], arguments[1], arguments[2], flags, fd, arguments[5]});
-        long unusedResult = body.callByCourier(Nr.CLOSE, new long[] {fd});
+        long mapped = map(fd, arguments);
+        close(fd);
         return mapped;
     }
 
-    /**
-     * Maps writable memory that will receive the contents of a file. Takes the arguments and returns the result of
-     * {@link #mapFile}.
-     */
-    public long mapMemory(long[] arguments) {
-        long flags = arguments[3] & ~(MAP_FIXED_NOREPLACE | MAP_TYPE) | MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED;
-        return body.callByCourier(Nr.MMAP, new long[] {arguments[0], arguments[1], Vma.READ | Vma.WRITE, flags, -1, 0});
+    /** Closes a descriptor of the body. */
+    public void close(long fd) {
+        long unusedResult = body.callByCourier(Nr.CLOSE, new long[] {fd});
     }
 
-    /**
-     * Gives memory the protection that the program has requested. Takes the arguments and returns the result of
-     * {@link #mapFile}.
-     */
-    public long protect(long[] arguments) {
-        long result = body.callByCourier(Nr.MPROTECT, Arrays.copyOf(arguments, 3));
-        return Kernel.failed(result) ? result : arguments[0];
-    }
-
-    /** Writes a part of a file into the memory of {@link #mapMemory}. Returns 0 or a negative errno. */
-    public long write(long address, byte[] part) {
-        try {
-            memory.write(body.localPid(), address, part);
-            return 0;
-        } catch (KernelException unmapped) {
-            return -Errno.EFAULT;
-        }
+    /** Writes a text into the body, and returns its address. */
+    private long text(String text) {
+        Injection.Payload payload = body.process().injection().new Payload();
+        long at = payload.add((text + "\0").getBytes(StandardCharsets.ISO_8859_1));
+        payload.write();
+        return at;
     }
 }

@@ -30,6 +30,13 @@ public final class ProcFs {
 
     private static final String FLAGS = "VmFlags:";
 
+    /**
+     * Beginning of the name of a file in memory that is a copy of a home node's file. The path of that file follows.
+     */
+    static final String COPY_NAME = "fulcrum-copy:";
+
+    private static final String COPY_PATH = "/memfd:" + COPY_NAME;
+
     private ProcFs() {}
 
     private static Path path(int pid, String name) {
@@ -131,7 +138,12 @@ public final class ProcFs {
                 Long.parseUnsignedLong(words[2], 16),
                 words[3],
                 Long.parseLong(words[4]),
-                words.length > 5 ? words[5].stripLeading() : "");
+                words.length > 5 ? originalPath(words[5].stripLeading()) : "");
+    }
+
+    /** Gives a copy the path of its original. Moves then treat the copy like a file that was deleted on the host. */
+    private static String originalPath(String path) {
+        return path.startsWith(COPY_PATH) ? path.substring(COPY_PATH.length()) : path;
     }
 
     /** Returns the thread ids of a process, ascending. Empty if the process has ended. */

@@ -9,9 +9,6 @@ package org.fulcrum.runtime.platform;
  * @param hash SHA-256 in hexadecimal digits, or the modification time of a file above 64 MiB; empty if not known yet
  */
 public record FileIdentity(String path, long size, String stamp, String hash) {
-    /** Identity of a file that no other node can have, for example because it was deleted. */
-    public static final FileIdentity UNNAMED = new FileIdentity("", 0, "", "");
-
     /** Result of a comparison. The order of the constants is part of the protocol. */
     public enum Match {
         /** The files have the same contents. */

@@ -76,7 +76,7 @@ class FileHashesTest {
     void missingFileAndOtherSizeNeedNoHash() {
         assertEquals(Match.DIFFERENT, hashes.compare(new FileIdentity(fileA.toString(), 4, "", "")));
         assertEquals(Match.DIFFERENT, hashes.compare(new FileIdentity(fileA + "-missing", 3, "", "")));
-        assertEquals(Match.DIFFERENT, hashes.compare(FileIdentity.UNNAMED));
+        assertEquals(Match.DIFFERENT, hashes.compare(new FileIdentity("", 0, "", "")));
     }
 
     @Test
