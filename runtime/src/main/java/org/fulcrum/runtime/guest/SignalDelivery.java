@@ -265,7 +265,11 @@ final class SignalDelivery {
     void deliverHeldSignals(int hostTid) {
         if (tracing.hasHeldSignals(hostTid)) {
             body.tracer().post(() -> {
-                tracing.deliverHeldSignals(hostTid);
+                try {
+                    tracing.deliverHeldSignals(hostTid);
+                } catch (KernelException e) {
+                    LOG.warn("signal lost for guest {}: {}", key, e.getMessage());
+                }
                 cancelIfSignalled(hostTid);
             });
         }

@@ -254,7 +254,11 @@ public final class Body implements AutoCloseable {
         int homeTid = process.homeTid(hostTid);
         long at = writeSignalInfo(info);
         if (homeTid != 0) {
-            process.call(process.courier(), Nr.RT_TGSIGQUEUEINFO, pid, homeTid, SignalInfo.signal(info), at);
+            long result =
+                    process.call(process.courier(), Nr.RT_TGSIGQUEUEINFO, pid, homeTid, SignalInfo.signal(info), at);
+            if (result != -Errno.ESRCH) {
+                Kernel.check(result, "queueing a signal for thread " + homeTid);
+            }
         }
     }
 

@@ -35,11 +35,11 @@ public final class SignalInfo {
      */
     public static byte[] hideCode(byte[] info) {
         int code = code(info);
-        if (code < 0) {
+        if (code < 0 && code != SI_TKILL) {
             return info;
         }
         ByteBuffer copy = ByteBuffer.wrap(info.clone()).order(ByteOrder.LITTLE_ENDIAN);
-        copy.putInt(ERRNO_OFFSET, MARK | code);
+        copy.putInt(ERRNO_OFFSET, MARK | code & ~MARK_MASK);
         copy.putInt(CODE_OFFSET, SI_QUEUE);
         return copy.array();
     }
@@ -51,7 +51,7 @@ public final class SignalInfo {
         if (copy.getInt(CODE_OFFSET) != SI_QUEUE || (errno & MARK_MASK) != MARK) {
             return info;
         }
-        copy.putInt(CODE_OFFSET, errno & ~MARK_MASK);
+        copy.putInt(CODE_OFFSET, (short) errno);
         copy.putInt(ERRNO_OFFSET, 0);
         return copy.array();
     }

@@ -31,6 +31,7 @@ class SignalInfoTest {
         byte[] original = info(signal, code);
         byte[] hidden = SignalInfo.hideCode(original);
         assertTrue(SignalInfo.code(hidden) < 0);
+        assertFalse(SignalInfo.threadDirected(hidden));
         assertEquals(signal, SignalInfo.signal(hidden));
         assertArrayEquals(original, SignalInfo.restoreCode(hidden));
     }
