@@ -180,7 +180,10 @@ class MappedFilesTest {
         write("n1", "/tmp/large", OLD);
         write("n1", "/tmp/writable", OLD);
         lab.exec("n1", "truncate", "-s", "65M", "/tmp/large").requireSuccess();
-        for (String call : List.of("map('/tmp/large')", "map('/tmp/writable', mmap.MAP_SHARED, 'r+')")) {
+        for (String call : List.of(
+                "map('/tmp/large')",
+                "map('/tmp/writable', mode='r+')",
+                "map('/tmp/writable', mmap.MAP_SHARED, 'r+')")) {
             try (Program program = new Program()) {
                 program.moveTo("n2");
                 assertEquals("mapped", program.evaluate(call));

@@ -97,7 +97,10 @@ final class MappedFiles {
         }
     }
 
-    /** Sends a part of a mapping to a host that lacks the file ({@link CallLayout#READ_MAPPING}). */
+    /**
+     * Sends a part of a mapping to a host that lacks the file ({@link CallLayout#READ_MAPPING}). Refuses if the program
+     * may write the file, because a copy would not show these writes.
+     */
     void readPart(CallRequest call) throws IOException {
         long address = call.argument(0);
         long offset = call.argument(2);
@@ -105,7 +108,7 @@ final class MappedFiles {
             mappingAt(address).ifPresent(mapping -> files.hashes().requestHash(mapping.path()));
         }
         long available = Math.min(call.argument(1), descriptor(call).toFile().length() - call.argument(5));
-        if (mirrors.of(call.tid()) == null || available <= 0) {
+        if (mirrors.of(call.tid()) == null || available <= 0 || isWritable(descriptor(call))) {
             results.send(call, -Errno.ENOSYS);
             return;
         }
