@@ -111,7 +111,8 @@ bool channel_send(enum frame_type type, int64_t number, const void *payload, siz
 	bool sent;
 
 	pthread_mutex_lock(&send_lock);
-	sent = send_all((const char *)&header, sizeof(header), length > 0 ? MSG_MORE : 0) && send_all(payload, length, 0);
+	sent = send_all((const char *)&header, sizeof(header), length > 0 ? MSG_MORE : 0) &&
+	    send_all(payload, length, 0);
 	pthread_mutex_unlock(&send_lock);
 	return sent;
 }

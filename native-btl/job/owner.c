@@ -27,7 +27,8 @@ static void prepare_limits(char **words)
 		wanted->rlim_cur = (rlim_t)atoll(*words++);
 		wanted->rlim_max = (rlim_t)atoll(*words++);
 		getrlimit(resource, &own);
-		if (wanted->rlim_max > own.rlim_max && setrlimit(resource, &(struct rlimit){own.rlim_cur, wanted->rlim_max}))
+		if (wanted->rlim_max > own.rlim_max &&
+		    setrlimit(resource, &(struct rlimit){own.rlim_cur, wanted->rlim_max}))
 			wanted->rlim_max = own.rlim_max;
 		wanted->rlim_cur = MIN(wanted->rlim_cur, wanted->rlim_max);
 	}
@@ -50,7 +51,8 @@ void owner_become(int count, char **words)
 	/* Unlike setresuid(2), these calls refuse the id -1. For root, they set the real, effective and saved id. */
 	if (setgroups((size_t)(count - FIRST_GROUP), groups) != 0 || setgid(gid) != 0 || setuid(uid) != 0)
 		err(EX_NOPERM, "cannot become user %u", uid);
-	prctl(PR_SET_DUMPABLE, 0); /* the owner must not trace this process, which still has the runtime's log and limits */
+	/* The owner must not trace this process, which still has the runtime's log and limits. */
+	prctl(PR_SET_DUMPABLE, 0);
 }
 
 void owner_apply_limits(void)

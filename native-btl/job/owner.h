@@ -5,7 +5,7 @@
 /* Becomes the owner. The words are: uid, gid, nice value, 16 pairs of soft and hard limit, and the other groups. */
 void owner_become(int count, char **words);
 
-/* Sets the owner's limits, as far as this node allows them. Only the job gets them, because they could stop the relay. */
+/* Sets the owner's limits, as far as this node allows them. Only for the job: they could stop the relay. */
 void owner_apply_limits(void);
 
 #endif

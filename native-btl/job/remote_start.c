@@ -55,7 +55,8 @@ static bool prepare_node(const char *ticket, const char *program)
 	if (sscanf(ticket, "%63s %63s %5s %64[0-9a-f]", node, host, port, token) != 4)
 		warnx(STARTS_HERE "the node has sent an unreadable answer");
 	else if (extra >= 0)
-		warnx(STARTS_HERE "descriptor %d cannot reach %s; if the job does not need it, add %d>&-", extra, node, extra);
+		warnx(STARTS_HERE "descriptor %d cannot reach %s; if the job does not need it, add %d>&-",
+		    extra, node, extra);
 	else if (getcwd(directory, sizeof(directory)) == NULL)
 		warn(STARTS_HERE "the working directory has no path");
 	else if (!channel_connect(host, port, token) || channel_expect(FRAME_RESULT) != 0)
@@ -112,7 +113,8 @@ static void *forward_signals(void *unused)
 static bool announce_job(void)
 {
 	char request[160], buffer[4096];
-	int length = snprintf(request, sizeof(request), "{\"verb\":\"started\",\"process\":\"%s:%ld\"}\n", node, job_pid);
+	int length = snprintf(request, sizeof(request), "{\"verb\":\"started\",\"process\":\"%s:%ld\"}\n",
+	    node, job_pid);
 	struct conversation connection;
 	const char *answer;
 
@@ -130,7 +132,8 @@ static void *keep_job_announced(void *unused)
 	struct stat socket;
 
 	for (;; sleep(SOCKET_POLL_SECONDS))
-		if (stat(conversation_socket_path(), &socket) == 0 && memcmp(&known, &socket.st_ctim, sizeof(known)) != 0 &&
+		if (stat(conversation_socket_path(), &socket) == 0 &&
+		    memcmp(&known, &socket.st_ctim, sizeof(known)) != 0 &&
 		    announce_job())
 			known = socket.st_ctim;
 	return unused;
@@ -192,7 +195,8 @@ static void start_job(const char *const *options, char *const *program)
 	sigprocmask(SIG_BLOCK, &all, &blocked);
 	describe_signals(&start, &blocked);
 	if (send_texts(FRAME_ARGUMENT, options) && send_texts(FRAME_ARGUMENT, (const char *const *)program) &&
-	    send_texts(FRAME_VARIABLE, (const char *const *)environ) && channel_send(FRAME_START, 0, &start, sizeof(start))) {
+	    send_texts(FRAME_VARIABLE, (const char *const *)environ) &&
+	    channel_send(FRAME_START, 0, &start, sizeof(start))) {
 		job_pid = channel_expect(FRAME_STARTED);
 		if (job_pid < 0)
 			err(EX_UNAVAILABLE, "%s has not confirmed the start of the job", node);

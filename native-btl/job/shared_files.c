@@ -25,7 +25,8 @@ bool has_lock(const char *path, int64_t offset)
 
 	if (fd < 0)
 		return false;
-	found = fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type == F_RDLCK && lock.l_start == offset && lock.l_len == 1;
+	found = fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type == F_RDLCK && lock.l_start == offset &&
+	    lock.l_len == 1;
 	close(fd);
 	errno = EXDEV;
 	return found;
@@ -82,7 +83,8 @@ bool is_shared_directory(const char *path)
 	if (peer_sees_lock(path, path))
 		return true;
 	/* NFS and FUSE do not send the locks of directories to the server. A file in the directory must prove it. */
-	if (snprintf(name, sizeof(name), "%s/.fulcrum-XXXXXX", path) >= PATH_MAX || (fd = mkostemp(name, O_CLOEXEC)) < 0)
+	if (snprintf(name, sizeof(name), "%s/.fulcrum-XXXXXX", path) >= PATH_MAX ||
+	    (fd = mkostemp(name, O_CLOEXEC)) < 0)
 		return has_shared_file(path);
 	close(fd);
 	shared = peer_sees_lock(name, name);

@@ -166,7 +166,8 @@ void streams_finish(const struct job_start *start, const struct job_end *end)
 		if (start->modes[fd] == STREAM_REOPENED)
 			lseek(fd, end->offsets[fd], SEEK_SET);
 	/* The relay reads ahead. A loop such as `while read line; do fulcrum run …; done <list` needs these bytes. */
-	if (start->modes[STDIN_FILENO] == STREAM_RELAYED && fstat(STDIN_FILENO, &input) == 0 && S_ISREG(input.st_mode)) {
+	if (start->modes[STDIN_FILENO] == STREAM_RELAYED && fstat(STDIN_FILENO, &input) == 0 &&
+	    S_ISREG(input.st_mode)) {
 		relay_stop(STDIN_FILENO);
 		lseek(STDIN_FILENO, start->offsets[STDIN_FILENO] + end->input_bytes, SEEK_SET);
 	}

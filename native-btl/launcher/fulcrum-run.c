@@ -264,7 +264,8 @@ static int parse(int argc, char **argv, struct options *options)
 			break;
 		case 'm':
 			options->home = optarg;
-			if (strcmp(optarg, "best") != 0 && strcmp(optarg, "here") != 0 && strcmp(optarg, "chosen") != 0) {
+			if (strcmp(optarg, "best") != 0 && strcmp(optarg, "here") != 0 &&
+			    strcmp(optarg, "chosen") != 0) {
 				print_error("--home must be best or here, not '%s'", optarg);
 				exit(EXIT_USAGE);
 			}
