@@ -64,11 +64,11 @@ final class Benches {
     static final List<NamedBench> WITH_OWN_FILES = List.of(
             new NamedBench(
                     "sweep",
-                    "twelve short jobs that start on one node, compared with GNU parallel; takes 17 minutes",
+                    "twelve short jobs that start on one node, compared with GNU parallel; takes 18 minutes",
                     benches -> Sweeps.shortJobs(benches.effort)),
             new NamedBench(
                     "sweep-long",
-                    "like sweep, with jobs of 1 to 5 minutes; takes 20 minutes",
+                    "like sweep, with jobs of 1 to 5 minutes; takes 16 minutes",
                     benches -> Sweeps.longJobs()),
             new NamedBench(
                     "mpi-moves",
