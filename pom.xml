@@ -48,6 +48,7 @@
 
         <jspecify.version>1.0.1</jspecify.version>
         <jgroups.version>5.5.7.Final</jgroups.version>
+        <bouncycastle.version>1.87</bouncycastle.version>
         <kryo.version>5.6.2</kryo.version>
         <jna.version>5.19.1</jna.version>
         <oshi.version>6.10.0</oshi.version>
@@ -107,6 +108,11 @@
                 <groupId>org.jspecify</groupId>
                 <artifactId>jspecify</artifactId>
                 <version>${jspecify.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.bouncycastle</groupId>
+                <artifactId>bcpkix-jdk18on</artifactId>
+                <version>${bouncycastle.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.jgroups</groupId>

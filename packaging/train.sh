@@ -29,9 +29,12 @@ cat >"$work/node.properties" <<TEXT
 node.name=trainee
 cluster.name=training
 bind.address=127.0.0.1
+cluster.key=$work/cluster.key
 run.directory=$work/run
 state.directory=$work/state
 TEXT
+
+"$java" "${flags[@]}" -jar "$jar" key new --key "$work/cluster.key" >/dev/null 9>&- || true
 
 until_done() { # SECONDS CMD…
   local left=$(($1 * 10))

@@ -27,6 +27,10 @@
             <artifactId>native-btl</artifactId>
         </dependency>
         <dependency>
+            <groupId>org.bouncycastle</groupId>
+            <artifactId>bcpkix-jdk18on</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.jgroups</groupId>
             <artifactId>jgroups</artifactId>
         </dependency>
@@ -158,6 +162,18 @@
                                         <exclude>META-INF/*.RSA</exclude>
                                         <exclude>META-INF/maven/**</exclude>
                                         <exclude>META-INF/MANIFEST.MF</exclude>
+                                    </excludes>
+                                </filter>
+                                <filter>
+                                    <!-- Bouncy Castle only encodes certificates. The JDK does the cryptography. -->
+                                    <artifact>org.bouncycastle:*</artifact>
+                                    <excludes>
+                                        <exclude>META-INF/services/**</exclude>
+                                        <exclude>META-INF/versions/**</exclude>
+                                        <exclude>org/bouncycastle/jcajce/provider/**</exclude>
+                                        <exclude>org/bouncycastle/pqc/crypto/**</exclude>
+                                        <exclude>org/bouncycastle/pqc/jcajce/**</exclude>
+                                        <exclude>org/bouncycastle/pqc/legacy/**</exclude>
                                     </excludes>
                                 </filter>
                                 <filter>

@@ -167,7 +167,19 @@ init_of() { # NODE
   recall "$state/$1/init"
 }
 
+# Creates one key per site. The public part of each key is in the same directory, where the other sites find it.
+make_keys() {
+  local site
+  for site in $(cut -d ' ' -f 2 "$state/sites" | uniq | grep . || echo "$lab"); do
+    "$state/bin/fulcrum" key new --key "$state/keys/$site.key" >>"$state/lab.log" 9>&-
+    if [ "${#sites[@]}" -gt 0 ]; then
+      "$state/bin/fulcrum" key export --key "$state/keys/$site.key" >"$state/keys/$site.pem" 9>&-
+    fi
+  done
+}
+
 write_properties() { # NODE NUMBER
+  [ ! -d "$state/keys" ] || cp -p "$state/keys/$(site_of "$1").key" "$state/$1/cluster.key"
   cat >"$state/$1/node.properties" <<TEXT
 node.name=$1
 bind.address=$(address "$2")
@@ -177,6 +189,8 @@ stream.port=7801
 seeds=$(seeds "$(site_of "$1")" 7800)
 run.directory=/run/fulcrum
 run.accept=all
+cluster.key=$state/$1/cluster.key
+tls.sites=$state/keys
 state.directory=$state/$1/state
 automation=$automation
 warm.up=${FULCRUM_LAB_WARM_UP:-yes}
@@ -535,6 +549,7 @@ up() {
       die 1 "cannot prepare the virtual machine: $(tail -n 1 "$state/lab.log")"
   fi
   copy_programs
+  [ -n "${FULCRUM_LAB_NODE_COMMAND:-}" ] || make_keys
   write_hosts
   make_bridge
   for number in $(seq "$nodes"); do make_node "n$number" "$number"; done

@@ -27,6 +27,7 @@ import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.security.Identity;
 import org.jgroups.Address;
 import org.jgroups.util.UUID;
 import org.slf4j.Logger;
@@ -46,6 +47,7 @@ public final class ControlPlane implements Peers, AutoCloseable {
     private static final int MAX_REPORT_REQUESTS_PER_SECOND = 64;
 
     private final String self;
+    private final String site;
     private final GossipListener listener;
     private final RateLimit duplicateNameLogLimit = new RateLimit(1, 60_000);
     private final RateLimit reportRequestLimit = new RateLimit(MAX_REPORT_REQUESTS_PER_SECOND, 1_000);
@@ -61,6 +63,7 @@ public final class ControlPlane implements Peers, AutoCloseable {
             GossipListener listener,
             Predicate<String> attached) {
         this.self = settings.name();
+        this.site = settings.cluster();
         this.listener = listener;
         this.directory =
                 new MemberDirectory(settings.cluster(), settings.relay().isPresent());
@@ -365,6 +368,11 @@ public final class ControlPlane implements Peers, AutoCloseable {
                 id -> new ControlMessage.JobQuestion(id, owner),
                 ControlMessage.JobAnswer.class,
                 ControlMessage.JobAnswer::ticket);
+    }
+
+    @Override
+    public Optional<Identity> identityOf(String node) {
+        return node.equals(self) ? Optional.of(Identity.node(site, self)) : directory.identity(node);
     }
 
     @Override

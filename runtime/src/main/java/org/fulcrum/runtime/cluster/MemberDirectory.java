@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.security.Identity;
 import org.jgroups.Address;
 import org.jgroups.protocols.relay.SiteUUID;
 import org.jgroups.util.UUID;
@@ -105,6 +106,11 @@ final class MemberDirectory {
 
     Optional<Address> address(String name) {
         return Optional.ofNullable(addressByName.get(name)).map(MemberAddress::address);
+    }
+
+    /** Returns the identity that the certificate of a node must have; empty if the node is unknown. */
+    Optional<Identity> identity(String name) {
+        return address(name).map(known -> Identity.node(otherSite(known).orElse(site), name));
     }
 
     /** Returns the addresses of the given members. Unknown members are omitted. */

@@ -8,6 +8,7 @@ import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.security.Credentials;
 
 /**
  * Starts the engine of a node. The node must have joined the cluster, because the engine sends requests to other nodes.
@@ -29,5 +30,5 @@ public interface EngineOpener {
      *
      * @throws IOException if the stream port cannot be opened, or if the kernel lacks a feature that moves need
      */
-    RunningEngine open(NodeConfig config, Peers peers) throws IOException;
+    RunningEngine open(NodeConfig config, Credentials credentials, Peers peers) throws IOException;
 }

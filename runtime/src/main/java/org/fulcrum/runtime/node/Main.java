@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import org.fulcrum.runtime.linux.Niceness;
@@ -13,6 +14,8 @@ import org.fulcrum.runtime.node.config.ConfigFile;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.config.ProgramDirectory;
 import org.fulcrum.runtime.node.config.StartCheck;
+import org.fulcrum.runtime.security.Credentials;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the command line of the runtime. {@link Launch} calls this class. */
@@ -34,13 +37,14 @@ public final class Main {
             if (options.check()) {
                 return StartCheck.run(config, out);
             }
+            Credentials credentials = credentials(options.config(), config);
             ProgramDirectory.useForLibraries(config);
             if (!config.observer() && !Niceness.raiseRuntime()) {
                 LoggerFactory.getLogger(Main.class)
                         .info(
                                 "cannot raise the runtime's priority without CAP_SYS_NICE; moves take longer on a crowded node");
             }
-            Node node = Node.start(config, Wiring::startEngine);
+            Node node = Node.start(config, credentials, Wiring::startEngine);
             stopOnSignal(node);
             new CountDownLatch(1).await();
             return ExitStatus.DONE;
@@ -52,6 +56,22 @@ public final class Main {
             Thread.currentThread().interrupt();
             return ExitStatus.DONE;
         }
+    }
+
+    private static Credentials credentials(Path file, NodeConfig config) throws ConfigException {
+        Credentials credentials;
+        try {
+            credentials = config.credentials();
+        } catch (IOException unusable) {
+            throw new ConfigException(file, String.valueOf(unusable.getMessage()));
+        }
+        Logger log = LoggerFactory.getLogger(Main.class);
+        if (!credentials.enabled()) {
+            log.warn("security is off: anybody who reaches the ports of this node can command it as root");
+        } else if (config.security().availableKeys().isEmpty()) {
+            log.info("listening on loopback only, because there is no key; for a cluster, run `fulcrum key new`");
+        }
+        return credentials;
     }
 
     /**

@@ -37,6 +37,7 @@ import org.fulcrum.runtime.scheduling.RootMoveOrders;
 import org.fulcrum.runtime.scheduling.ScriptWatch;
 import org.fulcrum.runtime.scheduling.SiteDetachment;
 import org.fulcrum.runtime.scheduling.Steering;
+import org.fulcrum.runtime.security.Credentials;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +86,7 @@ public final class Node implements AutoCloseable {
      * Joins the cluster, starts the engine and opens the local socket, in this order. If a step fails, the parts that
      * are already running are closed.
      */
-    public static Node start(NodeConfig config, EngineOpener opener) throws IOException {
+    public static Node start(NodeConfig config, Credentials credentials, EngineOpener opener) throws IOException {
         long incarnation = System.currentTimeMillis();
         AtomicReference<PeerRequestHandler> requests = new AtomicReference<>(
                 config.observer()
@@ -99,7 +100,7 @@ public final class Node implements AutoCloseable {
         try {
             Node node = config.observer()
                     ? startObserver(config, membership, incarnation)
-                    : working(config, membership, incarnation, requests, opener);
+                    : working(config, credentials, membership, incarnation, requests, opener);
             LOG.info("node {} is up: cluster {} on {}", config.name(), config.cluster(), node.groupAddress());
             return node;
         } catch (IOException | RuntimeException failed) {
@@ -115,12 +116,13 @@ public final class Node implements AutoCloseable {
 
     private static Node working(
             NodeConfig config,
+            Credentials credentials,
             Membership membership,
             long incarnation,
             AtomicReference<PeerRequestHandler> requests,
             EngineOpener opener)
             throws IOException {
-        EngineOpener.RunningEngine opened = opener.open(config, membership.controlPlane());
+        EngineOpener.RunningEngine opened = opener.open(config, credentials, membership.controlPlane());
         Engine engine = opened.engine();
         CpuSpeedMonitor speedMonitor = CpuSpeedMonitor.start(config);
         Optional<DecisionLog> decisionLog = Optional.empty();

@@ -10,13 +10,15 @@ import org.fulcrum.runtime.move.LiveEngine;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.config.ProgramDirectory;
+import org.fulcrum.runtime.security.Credentials;
 
 /** Creates the engine and connects it to the control plane. No other class does this. */
 final class Wiring {
     private Wiring() {}
 
     /** Starts the engine with the settings from a node's configuration. */
-    static EngineOpener.RunningEngine startEngine(NodeConfig config, Peers peers) throws IOException {
+    static EngineOpener.RunningEngine startEngine(NodeConfig config, Credentials credentials, Peers peers)
+            throws IOException {
         CpuFeatures cpu = CpuInfo.features().without(config.cpuHide());
         Path programs = ProgramDirectory.of(config);
         LiveEngine engine = LiveEngine.start(

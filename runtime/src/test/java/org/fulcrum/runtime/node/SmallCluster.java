@@ -21,6 +21,9 @@ import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.security.ClusterKey;
+import org.fulcrum.runtime.security.KeySource;
+import org.fulcrum.runtime.security.SecuritySettings;
 import picocli.CommandLine;
 
 /** Real cluster members in this JVM, connected over loopback TCP. Their engines move nothing. */
@@ -56,6 +59,11 @@ public final class SmallCluster implements AutoCloseable {
         this.gateway = gateway;
         this.directory = directory;
         this.uid = (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+        ClusterKey.create().replace(keyFile());
+    }
+
+    Path keyFile() {
+        return directory.resolve("cluster.key");
     }
 
     /** Makes the nodes that start after this call write recordings to a directory. */
@@ -85,8 +93,9 @@ public final class SmallCluster implements AutoCloseable {
                 gateway,
                 NodeConfig.StopRules.DEFAULT,
                 recordDirectory,
-                JobRules.DEFAULT);
-        Node node = Node.start(config, (c, peers) -> {
+                JobRules.DEFAULT,
+                SecuritySettings.DEFAULT.withKeys(new KeySource.KeyFile(keyFile())));
+        Node node = Node.start(config, config.credentials(), (c, credentials, peers) -> {
             ScriptedEngine engine = new ScriptedEngine(name, uid, peers);
             engines.put(name, engine);
             return new EngineOpener.RunningEngine(

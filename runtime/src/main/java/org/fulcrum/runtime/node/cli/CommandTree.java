@@ -44,6 +44,7 @@ public final class CommandTree {
                 .addSubcommand(new DrainVerb())
                 .addSubcommand(new CordonVerb())
                 .addSubcommand(new UndrainVerb())
+                .addSubcommand(new KeyVerb())
                 .addSubcommand(new SdkVerb())
                 .addSubcommand(new PolicyVerb())
                 .addSubcommand(new DecisionsVerb())

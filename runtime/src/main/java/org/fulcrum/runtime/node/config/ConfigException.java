@@ -11,8 +11,8 @@ public final class ConfigException extends Exception {
         super(file + ": " + key + " = " + (value.isEmpty() ? "(missing)" : value) + ": must be " + expected);
     }
 
-    /** Reports a file that cannot be read. */
-    ConfigException(Path file, String problem) {
+    /** Reports a problem that does not belong to one key, such as a file that cannot be read. */
+    public ConfigException(Path file, String problem) {
         super(file + ": " + problem);
     }
 }

@@ -9,14 +9,17 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeature;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.cluster.NodeReport;
@@ -28,6 +31,9 @@ import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.linux.KernelFiles;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.TextFile;
+import org.fulcrum.runtime.security.KeySource;
+import org.fulcrum.runtime.security.Role;
+import org.fulcrum.runtime.security.SecuritySettings;
 
 /**
  * Reads a {@link NodeConfig} from a properties file. Unknown keys are errors, because most of them are typing errors.
@@ -57,7 +63,18 @@ public final class ConfigFile {
             "site.port",
             "stop.guests",
             "stop.own",
-            "record.directory");
+            "record.directory",
+            "security",
+            "cluster.key",
+            "tls.certificate",
+            "tls.key",
+            "tls.ca",
+            "tls.sites",
+            "stream.protection",
+            "people.admin",
+            "people.operator",
+            "people.viewer",
+            "audit.file");
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
     private static final String DECIMAL = "[0-9]{1,6}(\\.[0-9]{1,6})?";
     private static final Set<String> RESERVED_SITES = Set.of(Policy.ALL_SITES, "none");
@@ -123,10 +140,43 @@ public final class ConfigFile {
                                 .equals("move"),
                         matching("stop.own", "home", "home|stay", "home or stay")
                                 .equals("stay")),
-                Optional.of(value("record.directory", ""))
-                        .filter(directory -> !directory.isEmpty())
-                        .map(Path::of),
-                jobRules());
+                path("record.directory"),
+                jobRules(),
+                security());
+    }
+
+    private SecuritySettings security() throws ConfigException {
+        Map<Role, List<String>> roles = new EnumMap<>(SecuritySettings.DEFAULT.roles());
+        roles.replaceAll((role, defaults) ->
+                properties.containsKey("people." + role.word()) ? words("people." + role.word()) : defaults);
+        return new SecuritySettings(
+                keySource(),
+                path("tls.sites").orElse(SecuritySettings.DEFAULT.sitesDirectory()),
+                matching("stream.protection", "sites", "sites|all", "sites or all")
+                        .equals("all"),
+                roles,
+                path("audit.file"));
+    }
+
+    private Optional<KeySource> keySource() throws ConfigException {
+        if (matching("security", "on", "on|off", "on or off").equals("off")) {
+            matching("stream.protection", "sites", "sites", "removed, because security=off encrypts nothing");
+            return Optional.of(new KeySource.None());
+        }
+        if (Stream.of("tls.certificate", "tls.key", "tls.ca")
+                .allMatch(key -> path(key).isEmpty())) {
+            return path("cluster.key").map(KeySource.KeyFile::new);
+        }
+        matching("cluster.key", "", "", "removed, because tls.certificate, tls.key and tls.ca replace it");
+        return Optional.of(new KeySource.PemFiles(pemFile("tls.certificate"), pemFile("tls.key"), pemFile("tls.ca")));
+    }
+
+    private Path pemFile(String key) throws ConfigException {
+        return Path.of(matching(key, "", ".+", "a PEM file; set tls.certificate, tls.key and tls.ca together"));
+    }
+
+    private Optional<Path> path(String key) {
+        return Optional.of(value(key, "")).filter(text -> !text.isEmpty()).map(Path::of);
     }
 
     private JobRules jobRules() throws ConfigException {

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.config;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,9 @@ import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.security.SecuritySettings;
 
 /**
  * The configuration of a node. {@link ConfigFile} reads the configuration from a file.
@@ -47,6 +51,7 @@ import org.fulcrum.runtime.platform.KernelFeature;
  * @param recordDirectory {@code record.directory}: directory for records of what the node knows and decides at each
  *     heartbeat; default: no records
  * @param jobRules {@code run.home} and {@code run.accept}: jobs that start with another home node
+ * @param security keys, roles and the audit log
  */
 public record NodeConfig(
         String name,
@@ -68,7 +73,8 @@ public record NodeConfig(
         Optional<RelaySettings> gateway,
         StopRules stopRules,
         Optional<Path> recordDirectory,
-        JobRules jobRules) {
+        JobRules jobRules,
+        SecuritySettings security) {
     /**
      * Decides where processes continue when the node stops normally.
      *
@@ -101,6 +107,11 @@ public record NodeConfig(
     /** Returns the path of the local socket. */
     public Path socketPath() {
         return runDirectory.resolve(SOCKET_NAME);
+    }
+
+    /** Loads the certificate of this node and the CAs that it trusts. */
+    public Credentials credentials() throws IOException {
+        return security.credentials(Identity.node(cluster, name), bindAddress);
     }
 
     /** Returns the settings that the control plane needs. */

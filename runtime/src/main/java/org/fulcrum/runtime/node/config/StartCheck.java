@@ -37,6 +37,7 @@ public final class StartCheck {
     public static int run(NodeConfig config, PrintWriter out) {
         StartCheck check = new StartCheck(config, out);
         check.checkDirectories();
+        check.attempt("key and certificate", config::credentials);
         check.checkPorts();
         if (!config.observer()) {
             check.checkKernel();

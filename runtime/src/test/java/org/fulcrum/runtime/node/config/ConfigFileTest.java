@@ -10,6 +10,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
@@ -19,6 +20,9 @@ import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.security.KeySource;
+import org.fulcrum.runtime.security.Role;
+import org.fulcrum.runtime.security.SecuritySettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +58,13 @@ class ConfigFileTest {
                 "stop.own=stay",
                 "run.home=best",
                 "run.accept=none",
+                "cluster.key=/etc/k",
+                "tls.sites=/etc/s",
+                "stream.protection=all",
+                "people.admin=root, @wheel",
+                "people.operator=ann",
+                "people.viewer=",
+                "audit.file=/var/a",
                 "record.directory=/var/x"));
         List<Seed> seeds = List.of(new Seed("10.0.0.1", 7800), new Seed("host-2", 99));
         assertEquals(
@@ -77,7 +88,19 @@ class ConfigFileTest {
                         Optional.empty(),
                         new NodeConfig.StopRules(false, true),
                         Optional.of(Path.of("/var/x")),
-                        new JobRules(true, JobRules.Acceptance.NONE)),
+                        new JobRules(true, JobRules.Acceptance.NONE),
+                        new SecuritySettings(
+                                Optional.of(new KeySource.KeyFile(Path.of("/etc/k"))),
+                                Path.of("/etc/s"),
+                                true,
+                                Map.of(
+                                        Role.ADMIN,
+                                        List.of("root", "@wheel"),
+                                        Role.OPERATOR,
+                                        List.of("ann"),
+                                        Role.VIEWER,
+                                        List.of()),
+                                Optional.of(Path.of("/var/a")))),
                 config);
     }
 
@@ -104,7 +127,8 @@ class ConfigFileTest {
                 Optional.empty(),
                 NodeConfig.StopRules.DEFAULT,
                 Optional.empty(),
-                JobRules.DEFAULT);
+                JobRules.DEFAULT,
+                SecuritySettings.DEFAULT);
         assertEquals(expected, config);
     }
 
@@ -121,6 +145,8 @@ class ConfigFileTest {
         "seeds,'10.0.0.1,a[0]',host or host[port]",
         "seeds,10.0.0.1[99,host or host[port]",
         "role,boss,node or observer",
+        "security,no,on or off",
+        "stream.protection,none,sites or all",
         "run.home,n2,here or best",
         "run.accept,yes,users or all",
         "seeds,10.0.0.1:x,host or host[port]",

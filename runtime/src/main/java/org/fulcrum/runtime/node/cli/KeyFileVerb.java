@@ -1,0 +1,67 @@
+package org.fulcrum.runtime.node.cli;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.fulcrum.runtime.security.ClusterKey;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The common part of the verbs that work on the file of the cluster key. They need no running node. */
+@Command(mixinStandardHelpOptions = true)
+abstract class KeyFileVerb implements Callable<Integer> {
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Option(names = "--key", paramLabel = "FILE", description = "The cluster key (${DEFAULT-VALUE}).")
+    private Path file = ClusterKey.DEFAULT_FILE;
+
+    /** Carries out the verb, and returns the text to print. */
+    abstract String run(Path keyFile) throws IOException;
+
+    @Override
+    public Integer call() throws IOException {
+        try {
+            commandLine().getOut().println(run(file));
+            commandLine().getOut().flush();
+            return ExitStatus.DONE;
+        } catch (AccessDeniedException denied) {
+            throw new IOException("cannot write " + denied.getFile() + ": permission denied", denied);
+        }
+    }
+
+    final CommandLine commandLine() {
+        return Objects.requireNonNull(spec).commandLine();
+    }
+
+    @Command(name = "new", description = "Creates the key of a new cluster, with mode 0400.")
+    static final class Create extends KeyFileVerb {
+        @Override
+        String run(Path keyFile) throws IOException {
+            if (Files.exists(keyFile)) {
+                throw new IOException(keyFile + " already exists; `fulcrum key rotate` replaces a key that is in use");
+            }
+            ClusterKey key = ClusterKey.create();
+            key.writeNew(keyFile);
+            return "wrote " + keyFile + ", fingerprint " + key.fingerprint() + "\nCopy it to every node: scp -p "
+                    + keyFile + " NODE:" + ClusterKey.DEFAULT_FILE;
+        }
+    }
+
+    @Command(
+            name = "export",
+            description = "Prints the public part of the key. Partner sites store it as /etc/fulcrum/sites/SITE.pem.")
+    static final class Export extends KeyFileVerb {
+        @Override
+        String run(Path keyFile) throws IOException {
+            return ClusterKey.read(keyFile).exportAuthorities().strip();
+        }
+    }
+}

@@ -1,0 +1,14 @@
+/**
+ * Keys, certificates and roles. {@link org.fulcrum.runtime.security.SecuritySettings} names the files from which a
+ * member gets its {@link org.fulcrum.runtime.security.Credentials}. Every TLS connection is made with these
+ * credentials, and yields the {@link org.fulcrum.runtime.security.Identity} of the peer. {@code People} turns an
+ * identity or a local user into a {@code Caller}, whose role decides what a request may do.
+ *
+ * <p>The JDK does all cryptography. Bouncy Castle only encodes certificates and reads PEM files.
+ *
+ * <p>Threads: all classes are thread-safe.
+ */
+@NullMarked
+package org.fulcrum.runtime.security;
+
+import org.jspecify.annotations.NullMarked;
