@@ -386,6 +386,14 @@ public final class ControlPlane implements Peers, AutoCloseable {
     }
 
     @Override
+    public boolean isInLocalSite(String node) {
+        return directory
+                .address(node)
+                .filter(address -> directory.otherSite(address).isEmpty())
+                .isPresent();
+    }
+
+    @Override
     public MailboxLocation locateMailbox(String node, MailboxQuery query) throws OperatorException {
         return OpenQuestions.await(
                 node,

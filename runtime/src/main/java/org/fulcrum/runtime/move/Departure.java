@@ -83,6 +83,10 @@ final class Departure {
 
     private void moveFrozen(FrozenProcess frozen, FrameStream pages) throws MoveFailed {
         faults.reached(FaultPoint.DEPART_FROZEN);
+        if (!process.wasPrivilegedAtOrder() && process.isPrivileged()) {
+            throw new MoveFailed(
+                    Finding.PRIVILEGED.code(), "the process has just started a program with more rights than its user");
+        }
         ProcessImage image = frozen.capture();
         checkMappings(image);
         faults.reached(FaultPoint.DEPART_CAPTURED);

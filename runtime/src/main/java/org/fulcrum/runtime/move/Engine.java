@@ -69,7 +69,7 @@ public interface Engine extends AutoCloseable {
      * @param callerUid user id of the caller; a caller other than root may register only its own processes
      * @param terms changes to the terms that the process inherits from its nearest managed ancestor, or else to the
      *     default terms
-     * @throws OperatorException {@code unknown-process}, {@code not-yours}, {@code not-manageable}
+     * @throws OperatorException {@code unknown-process}, {@code not-yours}, {@code not-manageable}, {@code privileged}
      */
     ProcessKey register(int pid, int callerUid, ProcessTerms.Change terms) throws OperatorException;
 
@@ -116,6 +116,12 @@ public interface Engine extends AutoCloseable {
      * @throws OperatorException {@code unknown-process}, {@code unknown-node}
      */
     Verdict explain(int pid, Optional<String> node) throws OperatorException;
+
+    /**
+     * Returns whether a managed process has more rights than its user: setuid, setgid or capabilities. Only
+     * administrators may order moves of such a process. Returns false for an unknown process.
+     */
+    boolean isPrivileged(int pid);
 
     /** Orders a move of a process whose home is this node. If {@code node} is this node, the process moves home. */
     CompletableFuture<MoveResult> move(int pid, String node, MoveOrder order);

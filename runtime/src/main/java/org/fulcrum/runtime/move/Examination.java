@@ -46,6 +46,14 @@ final class Examination {
         Preflight.Findings findings = findings(process, process.state() == State.AT_HOME);
         List<Reason> reasons = new ArrayList<>(findings.reasons());
         reasons.addAll(ownKernelNotes());
+        if (process.isPrivileged()) {
+            boolean leavesSite = node.filter(name -> !name.equals(nodeName) && !peers.isInLocalSite(name))
+                    .isPresent();
+            reasons.add(privilegedReason(process, leavesSite));
+            if (leavesSite) {
+                return verdict(reasons, findings.bytes());
+            }
+        }
         if (node.isPresent() && node.get().equals(process.node())) {
             reasons.add(Finding.THERE_ALREADY.blocker("it is on " + node.get() + " already"));
         } else if (node.isPresent() && !node.get().equals(nodeName)) {
@@ -63,6 +71,9 @@ final class Examination {
     Result examineMove(ManagedProcess process, String node, long moveId, MoveOrder order) throws OperatorException {
         Preflight.Findings findings = findings(process, process.away() == null);
         List<Reason> reasons = new ArrayList<>(findings.reasons());
+        if (process.wasPrivilegedAtOrder()) {
+            reasons.add(privilegedReason(process, order.motive().isPresent() || !peers.isInLocalSite(node)));
+        }
         if (reasons.stream().anyMatch(r -> r.severity() == Reason.Severity.BLOCKER)) {
             return new Result(verdict(reasons, findings.bytes()), Optional.empty());
         }
@@ -70,6 +81,12 @@ final class Examination {
         Reservation.Reply reservation = reserve(process, node, moveId, bytes, order);
         reasons.addAll(reservation.reasons());
         return new Result(verdict(reasons, bytes), Optional.of(reservation));
+    }
+
+    private static Reason privilegedReason(ManagedProcess process, boolean forbidsMove) {
+        String text = "process " + process.pid()
+                + " has more rights than its user; only an administrator may move it, and only within its site";
+        return forbidsMove ? Finding.PRIVILEGED.blocker(text) : Finding.PRIVILEGED.warning(text);
     }
 
     /** Returns the size of the mapped files that a move adds to the memory of a process, and adds a note about them. */

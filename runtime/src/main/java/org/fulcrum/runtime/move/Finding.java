@@ -48,6 +48,13 @@ enum Finding {
     /** The process has a POSIX timer on a clock of processor time, such as CLOCK_PROCESS_CPUTIME_ID. */
     PROCESSOR_TIMER(
             "processor-timer", "a timer of the process counts processor time", "use a timer that counts real time"),
+    /**
+     * The process has more rights than its user. This finding is only a warning for orders of people within the site.
+     */
+    PRIVILEGED(
+            "privileged",
+            "the program has more rights than its user: setuid, setgid or capabilities",
+            "ask an administrator, who can move the program within its site"),
     /** The process is a kernel thread, which has no program. */
     KERNEL_THREAD("kernel-thread", "the process is a kernel thread", "choose a program"),
     /** The process has ended, for example as a zombie. */

@@ -158,6 +158,11 @@ public final class LiveEngine implements Engine {
     }
 
     @Override
+    public boolean isPrivileged(int pid) {
+        return processes.isPrivileged(pid);
+    }
+
+    @Override
     public long missingFileBytes(int pid, String node) {
         return fileComparisons.missingBytes(pid, node, false);
     }
@@ -174,10 +179,17 @@ public final class LiveEngine implements Engine {
 
     @Override
     public CompletableFuture<MoveResult> move(int pid, String node, MoveOrder order) {
+        boolean privileged = isPrivileged(pid);
+        boolean mustLeave =
+                order.motive().filter(motive -> motive.expectedPace() == 0).isPresent();
         ManagedProcess process;
         try {
             process = processes.get(pid);
+            if (privileged && mustLeave && process.away() != null && !node.equals(settings.nodeName())) {
+                return move(pid, settings.nodeName(), order); // only an administrator may choose another host
+            }
             process.beginMove(node);
+            process.setPrivilegedAtOrder(privileged);
         } catch (OperatorException e) {
             return refused(e.code(), String.valueOf(e.getMessage()));
         } catch (ResidencyMachine.AlreadyThereException e) {

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.Privileges;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.ReadLeases;
 import org.fulcrum.runtime.linux.ThreadSignals;
@@ -39,6 +40,7 @@ final class ManagedProcess {
     private ProcessTerms terms;
     private @Nullable ReadLeases readLeases;
     private boolean writerReported;
+    private boolean privilegedAtOrder;
     private @Nullable ThreadSignals signals;
     private ProcessUsage usedAway = ProcessUsage.NONE;
 
@@ -117,6 +119,22 @@ final class ManagedProcess {
     boolean exists() {
         return ProcFs.startTime(pid()).map(t -> t == startTicks).orElse(false)
                 && ProcFs.state(pid()).map(s -> s != 'Z' && s != 'X').orElse(false);
+    }
+
+    /**
+     * Returns whether the process has more rights than its owner. The deputy has the rights of a process that is away.
+     */
+    boolean isPrivileged() {
+        return Privileges.exceedOwner(pid(), uid);
+    }
+
+    /** Returns whether the process was privileged when its current move was ordered. */
+    synchronized boolean wasPrivilegedAtOrder() {
+        return privilegedAtOrder;
+    }
+
+    synchronized void setPrivilegedAtOrder(boolean privileged) {
+        privilegedAtOrder = privileged;
     }
 
     long startTicks() {

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
+import org.fulcrum.runtime.linux.Privileges;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.Signals;
 import org.fulcrum.runtime.mailbox.Mailboxes;
@@ -68,6 +69,11 @@ final class ManagedProcesses implements AutoCloseable {
         int gid = ProcFs.realId(pid, "Gid").orElseThrow(() -> unknownProcess(pid));
         if (callerUid != 0 && callerUid != uid) {
             throw new OperatorException("not-yours", "process " + pid + " belongs to another user");
+        }
+        if (callerUid != 0 && Privileges.exceedOwner(pid, uid)) {
+            throw new OperatorException(
+                    Finding.PRIVILEGED.code(),
+                    "process " + pid + " has more rights than its user; ask an administrator to adopt it");
         }
         if (pid == 1 || pid == ProcessHandle.current().pid()) {
             throw new OperatorException(
@@ -160,6 +166,12 @@ final class ManagedProcesses implements AutoCloseable {
                             + "` there");
         }
         return process;
+    }
+
+    /** Returns whether a process is managed and has more rights than its owner. */
+    boolean isPrivileged(int pid) {
+        ManagedProcess process = processes.get(pid);
+        return process != null && process.isPrivileged();
     }
 
     /** Returns all managed processes, including those that were lost in the last 5 min. */

@@ -25,6 +25,9 @@ public interface Peers {
      */
     MailboxLocation locateMailbox(String node, MailboxQuery query) throws OperatorException;
 
+    /** Returns whether another node is known and belongs to the local site. */
+    boolean isInLocalSite(String node);
+
     /** Asks a node whether it has these files. The answer has one result per file, in the same order. */
     CompletableFuture<List<FileIdentity.Match>> compareFiles(String node, List<FileIdentity> files);
 

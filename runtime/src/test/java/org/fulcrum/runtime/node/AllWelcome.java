@@ -19,6 +19,11 @@ public record AllWelcome() implements Peers {
     }
 
     @Override
+    public boolean isInLocalSite(String node) {
+        return true;
+    }
+
+    @Override
     public MailboxLocation locateMailbox(String node, MailboxQuery query) {
         return MailboxLocation.of(MailboxLocation.Code.UNKNOWN);
     }

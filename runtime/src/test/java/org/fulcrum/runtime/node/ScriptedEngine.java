@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,6 +31,9 @@ import org.fulcrum.runtime.platform.FileIdentity;
 
 /** An engine for tests. It stores processes and sends requests to its peers like a real engine, but moves nothing. */
 public final class ScriptedEngine implements Engine {
+    /** Pids of the processes that have more rights than their users. */
+    public final Set<Integer> privileged = ConcurrentHashMap.newKeySet();
+
     /** Size of the files that each process maps and that a node lacks, by the name of the node. */
     public final Map<String, Long> missingFileBytes = new ConcurrentHashMap<>();
 
@@ -206,6 +210,11 @@ public final class ScriptedEngine implements Engine {
                 ? List.of(Reason.blocker("no-memory", "node " + self + " has no room"))
                 : List.of();
         return new Reservation.Reply(reasons, "127.0.0.1", 7801, "");
+    }
+
+    @Override
+    public boolean isPrivileged(int pid) {
+        return privileged.contains(pid);
     }
 
     @Override
