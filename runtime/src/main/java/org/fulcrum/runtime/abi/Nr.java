@@ -118,6 +118,9 @@ public final class Nr {
     /** getsockname(2). */
     public static final int GETSOCKNAME = 51;
 
+    /** getpeername(2). */
+    public static final int GETPEERNAME = 52;
+
     /** socketpair(2). */
     public static final int SOCKETPAIR = 53;
 

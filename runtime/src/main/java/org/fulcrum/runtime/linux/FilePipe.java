@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import java.io.IOException;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 
@@ -91,6 +92,15 @@ public final class FilePipe implements AutoCloseable {
             left -= got;
         }
         return length;
+    }
+
+    /** Copies at most {@code length} bytes out of the pipe, which must not be empty. Returns their number. */
+    int read(long address, int length) throws IOException {
+        long got = Kernel.call(Nr.READ, readEnd, address, length);
+        if (got <= 0) {
+            throw new IOException("reading file data from a pipe: " + Errno.name((int) -got));
+        }
+        return (int) got;
     }
 
     @Override

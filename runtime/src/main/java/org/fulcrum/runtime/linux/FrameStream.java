@@ -4,9 +4,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
 
 /**
  * Sends and receives frames over a TCP socket. Only one thread may receive. Any thread may send; frames are sent one
@@ -19,7 +24,8 @@ public final class FrameStream implements AutoCloseable {
      */
     public static final int MAX_FRAME_BYTES = 32 << 20;
 
-    private static final int FIRST_BUFFER_BYTES = 128 << 10;
+    private static final int FIRST_BUFFER_BYTES = 16 << 10;
+    private static final int PIPE_PART_BYTES = 64 << 10;
 
     private final StreamSocket socket;
     private final ReentrantLock sendLock = new ReentrantLock();
@@ -33,10 +39,29 @@ public final class FrameStream implements AutoCloseable {
     private int consumed;
     private int limit = MAX_FRAME_BYTES;
     private FrameHeader header = new FrameHeader(0, 0, 0);
+    private volatile Optional<Identity> peer = Optional.empty();
 
     /** Creates a stream over a connected socket. The stream owns the socket and closes it. */
     public FrameStream(StreamSocket socket) {
         this.socket = socket;
+    }
+
+    /** Performs a TLS handshake before the first frame, and returns the identity in the peer's certificate. */
+    public Identity startTls(Credentials credentials, boolean client) throws IOException {
+        SSLEngine engine = credentials.newEngine(client);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setCipherSuites(new String[] {"TLS_AES_128_GCM_SHA256"});
+        parameters.setNamedGroups(new String[] {"x25519"}); // the client would compute a key for a second group too
+        engine.setSSLParameters(parameters);
+        socket.startTls(engine);
+        Identity identity = credentials.peer(engine.getSession());
+        peer = Optional.of(identity);
+        return identity;
+    }
+
+    /** Returns the identity in the peer's certificate. Empty if the connection began without TLS. */
+    public Optional<Identity> peer() {
+        return peer;
     }
 
     /** Sets the max payload that is accepted from now on, in bytes. */
@@ -49,10 +74,23 @@ public final class FrameStream implements AutoCloseable {
         return socket;
     }
 
-    /** Returns whether a complete frame has been read already, so that {@link #receive} would not wait. */
+    /**
+     * Returns whether a complete frame has been read already, so that {@link #receive} would not wait. Only after the
+     * result false may the caller wait for the socket's descriptor. Discards the frame that was received last.
+     */
     public boolean hasBufferedFrame() throws IOException {
         start += consumed;
         consumed = 0;
+        while (!isFrameComplete()) {
+            if (!socket.hasBufferedData()) {
+                return false;
+            }
+            fill(false);
+        }
+        return true;
+    }
+
+    private boolean isFrameComplete() throws IOException {
         int have = end - start;
         if (have < FrameHeader.BYTES) {
             return false;
@@ -220,10 +258,24 @@ public final class FrameStream implements AutoCloseable {
         try {
             putHeader(memory, type, sequence, head + bytes + padding);
             socket.writeMore(memory.address(), FrameHeader.BYTES + (long) head);
-            socket.write(pipe, bytes, padding > 0);
+            if (socket.isEncrypted()) {
+                copyFrom(pipe, bytes);
+            } else {
+                socket.write(pipe, bytes, padding > 0);
+            }
             socket.write(zeros.address(), padding);
         } finally {
             sendLock.unlock();
+        }
+    }
+
+    private void copyFrom(FilePipe pipe, int bytes) throws IOException {
+        ensureOutgoing(PIPE_PART_BYTES);
+        int left = bytes;
+        while (left > 0) {
+            int got = pipe.read(outgoing.address(), Math.min(left, PIPE_PART_BYTES));
+            socket.writeMore(outgoing.address(), got);
+            left -= got;
         }
     }
 

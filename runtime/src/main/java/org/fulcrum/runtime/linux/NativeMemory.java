@@ -135,6 +135,12 @@ public final class NativeMemory {
         MemorySegment.copy(source, 0, segment, offset, length);
     }
 
+    /** Returns a buffer that shows memory at an address outside the Java heap. */
+    @SuppressWarnings("restricted") // the caller owns the memory, as for a system call
+    static ByteBuffer bufferAt(long address, long length) {
+        return MemorySegment.ofAddress(address).reinterpret(length).asByteBuffer();
+    }
+
     /** Sets a range to zero. */
     public void clear(long offset, long length) {
         segment.asSlice(offset, length).fill((byte) 0);

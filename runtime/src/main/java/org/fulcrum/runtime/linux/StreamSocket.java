@@ -5,12 +5,15 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import javax.net.ssl.SSLEngine;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP socket as a plain descriptor, which can be given to another process. One thread may read while another writes.
- * {@link #cut} ends both from any thread.
+ * {@link #cut} ends both from any thread. After {@link #startTls}, the methods of this class encrypt and decrypt the
+ * data.
  */
 public final class StreamSocket implements AutoCloseable {
     private static final int AF_INET = 2;
@@ -29,10 +32,12 @@ public final class StreamSocket implements AutoCloseable {
     private static final int SOCK_CLOEXEC = 0x80000;
     private static final int MSG_NOSIGNAL = 0x4000;
     private static final int MSG_MORE = 0x8000;
+    private static final int MSG_PEEK = 2;
     private static final int MSG_DONTWAIT = 0x40;
     private static final int POLLRDHUP = 0x2000;
     private static final int SHUT_RDWR = 2;
     private static final int BACKLOG = 128;
+    private static final int TLS_HANDSHAKE_RECORD = 22;
 
     /**
      * Timeout after which a peer that acknowledges nothing counts as gone, in milliseconds. If the stream to its host
@@ -44,6 +49,7 @@ public final class StreamSocket implements AutoCloseable {
 
     private final int fd;
     private volatile boolean closed;
+    private volatile @Nullable TlsLayer tls;
 
     private StreamSocket(int fd) {
         this.fd = fd;
@@ -109,6 +115,41 @@ public final class StreamSocket implements AutoCloseable {
         Descriptors.setOption(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, millis);
     }
 
+    /** Waits for the first byte, and returns whether it begins a TLS handshake. The byte remains unread. */
+    public boolean beginsWithTls() throws IOException {
+        NativeMemory first = new NativeMemory(1);
+        return receive(first.address(), 1, MSG_PEEK) > 0 && first.getByte(0) == TLS_HANDSHAKE_RECORD;
+    }
+
+    /** Performs a TLS handshake. All later data is encrypted. */
+    void startTls(SSLEngine engine) throws IOException {
+        TlsLayer layer = new TlsLayer(this, engine);
+        layer.handshake();
+        tls = layer;
+    }
+
+    /** Returns whether the data is encrypted. The descriptor is then of no use to another process. */
+    public boolean isEncrypted() {
+        return tls != null;
+    }
+
+    /** Returns whether there is unread data that poll(2) does not report. */
+    boolean hasBufferedData() throws IOException {
+        TlsLayer layer = tls;
+        return layer != null && layer.hasBufferedData();
+    }
+
+    /** Returns the IP address of the peer, or "unknown" if the connection has already failed. */
+    public String peerAddress() throws IOException {
+        NativeMemory socketAddress = new NativeMemory(64);
+        socketAddress.putInt(32, 28);
+        if (Kernel.failed(Kernel.call(Nr.GETPEERNAME, fd, socketAddress.address(), socketAddress.at(32)))) {
+            return "unknown";
+        }
+        byte[] bytes = socketAddress.getShort(0) == AF_INET ? socketAddress.get(4, 4) : socketAddress.get(8, 16);
+        return InetAddress.getByAddress(bytes).getHostAddress();
+    }
+
     /** Returns the local port. */
     public int port() {
         NativeMemory socketAddress = new NativeMemory(64);
@@ -135,15 +176,25 @@ public final class StreamSocket implements AutoCloseable {
 
     /** Reads at least one byte. Returns the number of bytes, or -1 at the end of the stream. */
     public int read(long address, int length) throws IOException {
-        return read(address, length, 0);
+        return read(address, length, true);
     }
 
     /** Reads the bytes that have arrived. Returns their number, 0 if there are none, or -1 at the end of the stream. */
     public int readNow(long address, int length) throws IOException {
-        return read(address, length, MSG_DONTWAIT);
+        return read(address, length, false);
     }
 
-    private int read(long address, int length, int flags) throws IOException {
+    private int read(long address, int length, boolean wait) throws IOException {
+        TlsLayer layer = tls;
+        return layer == null ? readRaw(address, length, wait) : layer.read(address, length, wait);
+    }
+
+    /** Reads bytes without decrypting them. */
+    int readRaw(long address, int length, boolean wait) throws IOException {
+        return receive(address, length, wait ? 0 : MSG_DONTWAIT);
+    }
+
+    private int receive(long address, int length, int flags) throws IOException {
         if (closed) {
             throw new IOException("the stream is closed");
         }
@@ -174,15 +225,15 @@ public final class StreamSocket implements AutoCloseable {
 
     /** Writes all bytes. */
     public void write(long address, long length) throws IOException {
-        write(address, length, MSG_NOSIGNAL);
+        write(address, length, false);
     }
 
     /** Writes all bytes. The kernel may delay them and send them together with the next write (MSG_MORE). */
     void writeMore(long address, long length) throws IOException {
-        write(address, length, MSG_NOSIGNAL | MSG_MORE);
+        write(address, length, true);
     }
 
-    /** Writes {@code length} bytes from a pipe. */
+    /** Writes {@code length} bytes from a pipe. The socket must not be encrypted. */
     void write(FilePipe pipe, long length, boolean moreFollows) throws IOException {
         if (closed) {
             throw new IOException("the stream is closed");
@@ -193,7 +244,18 @@ public final class StreamSocket implements AutoCloseable {
         }
     }
 
-    private void write(long address, long length, int flags) throws IOException {
+    private void write(long address, long length, boolean moreFollows) throws IOException {
+        TlsLayer layer = tls;
+        if (layer == null) {
+            writeRaw(address, length, moreFollows);
+        } else {
+            layer.write(address, length, moreFollows);
+        }
+    }
+
+    /** Writes bytes without encrypting them. */
+    void writeRaw(long address, long length, boolean moreFollows) throws IOException {
+        int flags = MSG_NOSIGNAL | (moreFollows ? MSG_MORE : 0);
         if (closed) {
             throw new IOException("the stream is closed");
         }

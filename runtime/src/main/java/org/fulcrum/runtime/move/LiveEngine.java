@@ -34,6 +34,7 @@ import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.mailbox.PostOffice;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,12 +63,12 @@ public final class LiveEngine implements Engine {
     private volatile Consumer<Engine> changeListener = e -> {};
     private volatile Consumer<ProcessKey> descendantListener = key -> {};
 
-    private LiveEngine(EngineSettings settings, Peers peers) throws IOException {
+    private LiveEngine(EngineSettings settings, Peers peers, Credentials credentials) throws IOException {
         this.settings = settings;
         Path programs = settings.programDirectory();
         Path vessel = NativePrograms.unpack("fulcrum-vessel", programs);
         requireFeatures(KernelFeatures.probe(settings.kernelHide(), vessel));
-        server = new StreamServer(InetAddress.getByName(settings.streamAddress()), settings.streamPort());
+        server = new StreamServer(InetAddress.getByName(settings.streamAddress()), settings.streamPort(), credentials);
         mailboxes = new Mailboxes(settings.runDirectory(), settings.nodeName());
         hashes = new FileHashes(settings.stateDirectory());
         fileComparisons = new FileComparisons(hashes, peers);
@@ -100,8 +101,8 @@ public final class LiveEngine implements Engine {
     }
 
     /** Starts the engine and opens its stream port. */
-    public static LiveEngine start(EngineSettings settings, Peers peers) throws IOException {
-        return new LiveEngine(settings, peers);
+    public static LiveEngine start(EngineSettings settings, Peers peers, Credentials credentials) throws IOException {
+        return new LiveEngine(settings, peers, credentials);
     }
 
     /** Returns the stream port. */

@@ -34,7 +34,8 @@ final class Wiring {
                         config.kernelHide(),
                         config.warmUp(),
                         config.stopRules().ownStayAway()),
-                peers);
+                peers,
+                credentials);
         try {
             JobReception jobs =
                     new JobReception(engine.streamServer(), config.bindAddress(), programs, config.socketPath());

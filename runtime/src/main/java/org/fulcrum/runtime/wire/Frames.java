@@ -126,5 +126,8 @@ public final class Frames {
     /** Purpose of a connection: start, streams and signals of a job that a caller on another node starts here. */
     public static final int PURPOSE_JOB = 5;
 
+    /** Purpose of a connection: requests of a node or a person. Needs a certificate, but no ticket. */
+    public static final int PURPOSE_REQUESTS = 6;
+
     private Frames() {}
 }

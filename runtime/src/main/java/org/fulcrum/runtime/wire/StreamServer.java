@@ -6,10 +6,11 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.StreamSocket;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,14 +22,11 @@ import org.slf4j.LoggerFactory;
 public final class StreamServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StreamServer.class);
 
-    /** Max number of connections that have not sent a token yet. Further connections are closed immediately. */
-    static final int MAX_UNIDENTIFIED = 64;
-
     /** Timeout for connecting to another node, in milliseconds. */
     private static final long CONNECT_TIMEOUT_MILLIS = 5_000;
 
     /** Timeout for the token of a new connection and for the answer to it, in milliseconds. */
-    static final long TOKEN_TIMEOUT_MILLIS = 15_000;
+    static final long OPEN_TIMEOUT_MILLIS = 15_000;
 
     private static final int TOKEN_BYTES = 16;
     private static final int MAX_TOKEN_CHARACTERS = 64;
@@ -57,12 +55,23 @@ public final class StreamServer implements AutoCloseable {
 
     private final StreamSocket listener;
     private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
-    private final Semaphore unidentified = new Semaphore(MAX_UNIDENTIFIED);
+    private final Map<Integer, Acceptor> services = new ConcurrentHashMap<>();
+    private final PendingConnections pending = new PendingConnections();
+    private final RefusalLog refusals = new RefusalLog();
+    private final Credentials credentials;
+    private final StreamClient client;
     private final SecureRandom random = new SecureRandom();
     private volatile boolean closed;
 
     /** Listens on an address. Port 0 selects any free port. */
     public StreamServer(InetAddress address, int port) throws IOException {
+        this(address, port, Credentials.off(Identity.node("local", "local")));
+    }
+
+    /** Listens on an address. Port 0 selects any free port. */
+    public StreamServer(InetAddress address, int port, Credentials credentials) throws IOException {
+        this.credentials = credentials;
+        client = new StreamClient(credentials);
         listener = StreamSocket.listen(address, port);
         Thread.ofPlatform().daemon().name("stream port").start(this::accept);
     }
@@ -70,6 +79,16 @@ public final class StreamServer implements AutoCloseable {
     /** Returns the number of the stream port. */
     public int port() {
         return listener.port();
+    }
+
+    /** Returns a client with the credentials of this node. */
+    public StreamClient client() {
+        return client;
+    }
+
+    /** Accepts connections for a purpose without a ticket, from every node or person with a valid certificate. */
+    public void serve(int purpose, Acceptor acceptor) {
+        services.put(purpose, acceptor);
     }
 
     /** Returns a new token that opens the port for one connection, within {@code lifeMillis} milliseconds. */
@@ -101,12 +120,10 @@ public final class StreamServer implements AutoCloseable {
         while (!closed) {
             try {
                 StreamSocket socket = listener.accept();
-                if (!unidentified.tryAcquire()) {
-                    LOG.warn("stream port: more than {} connections without a token, one closed", MAX_UNIDENTIFIED);
-                    socket.close();
-                    continue;
-                }
-                Thread.ofPlatform().daemon().name("stream").start(() -> serve(socket));
+                String address = socket.peerAddress();
+                pending.add(address, socket)
+                        .ifPresent(busiest -> refusals.refused(busiest, "too many unfinished handshakes"));
+                Thread.ofPlatform().daemon().name("stream").start(() -> handle(socket, address));
             } catch (IOException e) {
                 if (!closed) {
                     LOG.warn("stream port: cannot accept a connection, retrying: {}", e.getMessage());
@@ -128,26 +145,34 @@ public final class StreamServer implements AutoCloseable {
         }
     }
 
-    private void serve(StreamSocket socket) {
+    private void handle(StreamSocket socket, String address) {
         FrameStream stream = new FrameStream(socket);
-        boolean accepted = false;
+        Acceptor acceptor;
         try {
-            Acceptor acceptor = checkToken(stream);
-            accepted = true;
-            unidentified.release();
+            acceptor = admit(stream);
+        } catch (IOException | RuntimeException e) {
+            pending.remove(address, socket);
+            refusals.refused(address, String.valueOf(e.getMessage()));
+            stream.close();
+            return;
+        }
+        pending.remove(address, socket);
+        try {
             acceptor.opened(stream);
         } catch (IOException e) {
             LOG.warn("stream port: connection closed: {}", e.getMessage());
             stream.close();
-        } finally {
-            if (!accepted) {
-                unidentified.release();
-            }
         }
     }
 
-    private Acceptor checkToken(FrameStream stream) throws IOException {
-        stream.socket().timeout(TOKEN_TIMEOUT_MILLIS);
+    private Acceptor admit(FrameStream stream) throws IOException {
+        stream.socket().timeout(OPEN_TIMEOUT_MILLIS);
+        if (stream.socket().beginsWithTls()) {
+            if (!credentials.enabled()) {
+                throw new Refused("the peer uses TLS, but this node has security=off");
+            }
+            stream.startTls(credentials, false);
+        }
         stream.limit(MAX_OPEN_BYTES);
         stream.receive();
         if (stream.type() != Frames.OPEN) {
@@ -157,17 +182,34 @@ public final class StreamServer implements AutoCloseable {
         String token = reader.string(MAX_TOKEN_CHARACTERS);
         int purpose = reader.u8();
         reader.requireEnd();
+        Acceptor acceptor;
+        try {
+            acceptor = findAcceptor(stream, token, purpose);
+        } catch (Refused e) {
+            stream.send(Frames.REFUSED, 0, Wire.text(String.valueOf(e.getMessage())));
+            throw e;
+        }
+        stream.limit(FrameStream.MAX_FRAME_BYTES);
+        stream.socket().timeout(0);
+        stream.send(Frames.OPENED, 0, new byte[0]);
+        return acceptor;
+    }
+
+    private Acceptor findAcceptor(FrameStream stream, String token, int purpose) throws Refused {
+        Acceptor service = services.get(purpose);
+        if (service != null) {
+            if (credentials.enabled() && stream.peer().isEmpty()) {
+                throw new Refused("TLS with a certificate of the cluster is required");
+            }
+            return service;
+        }
         Ticket ticket = tickets.get(token);
         if (ticket != null && !ticket.reusable()) {
             ticket = tickets.remove(token); // if two connections send the same token, only one is accepted
         }
         if (ticket == null || ticket.purpose() != purpose || ticket.expired(System.nanoTime())) {
-            stream.send(Frames.REFUSED, 0, Wire.text("unknown or expired token"));
-            throw new IOException("unknown or expired token");
+            throw new Refused("unknown or expired token");
         }
-        stream.limit(FrameStream.MAX_FRAME_BYTES);
-        stream.socket().timeout(0);
-        stream.send(Frames.OPENED, 0, new byte[0]);
         return ticket.acceptor();
     }
 
@@ -192,7 +234,7 @@ public final class StreamServer implements AutoCloseable {
         StreamSocket socket = StreamSocket.connect(InetAddress.getByName(host), port, CONNECT_TIMEOUT_MILLIS);
         FrameStream stream = new FrameStream(socket);
         try {
-            socket.timeout(TOKEN_TIMEOUT_MILLIS);
+            socket.timeout(OPEN_TIMEOUT_MILLIS);
             stream.send(Frames.OPEN, connectionNumber, Wire.open(token, purpose));
             stream.receive();
             if (stream.type() != Frames.OPENED) {

@@ -109,36 +109,23 @@ class StreamServerTest {
     }
 
     @Test
-    void silentConnectionsFreeTheirPlacesWhenTheyClose() throws Exception {
+    void silentConnectionsDisplaceOnlyThoseOfTheirOwnAddress() throws Exception {
         List<Socket> silent = new ArrayList<>();
-        for (int i = 0; i < 2 * StreamServer.MAX_UNIDENTIFIED; i++) {
-            silent.add(new Socket(HOST, server.port()));
-        }
-        assertClosedWithinTenSeconds(silent.getLast());
-        for (Socket s : silent) {
-            s.close();
-        }
-        String token = issueToken(Frames.PURPOSE_PAGES, TOKEN_LIFE_MILLIS);
-        openWhenPlaceIsFree(token);
-        // The server answers the client before it passes the stream on.
-        accepted.poll(30, TimeUnit.SECONDS).close();
-    }
-
-    private static void assertClosedWithinTenSeconds(Socket client) throws IOException {
-        client.setSoTimeout(10_000);
-        assertClosed(client);
-    }
-
-    private void openWhenPlaceIsFree(String token) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (true) {
-            try {
-                open(token, Frames.PURPOSE_PAGES);
-                return;
-            } catch (IOException full) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw full;
-                }
+        try (Socket other = new Socket(HOST, server.port(), InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), 0)) {
+            for (int i = 0; i < PendingConnections.MAX_CONNECTIONS; i++) {
+                silent.add(new Socket(HOST, server.port()));
+            }
+            open(issueToken(Frames.PURPOSE_PAGES, TOKEN_LIFE_MILLIS), Frames.PURPOSE_PAGES);
+            accepted.take().close();
+            silent.getFirst().setSoTimeout(10_000);
+            assertClosed(silent.getFirst());
+            other.setSoTimeout(1);
+            assertThrows(
+                    java.net.SocketTimeoutException.class,
+                    () -> other.getInputStream().read());
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
             }
         }
     }

@@ -1,0 +1,8 @@
+/**
+ * Lets the JDK's TLS use OpenSSL's libcrypto for AES-GCM and ECDSA. Nodes run without the C2 compiler, and only C2 uses
+ * the processor's instructions for these algorithms. The protocol and all checks of certificates remain the JDK's.
+ */
+@NullMarked
+package org.fulcrum.runtime.linux.crypto;
+
+import org.jspecify.annotations.NullMarked;

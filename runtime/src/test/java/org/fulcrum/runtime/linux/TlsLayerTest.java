@@ -1,0 +1,129 @@
+package org.fulcrum.runtime.linux;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.fulcrum.runtime.linux.crypto.LibCryptoProvider;
+import org.fulcrum.runtime.security.ClusterKey;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests frames over TLS. */
+class TlsLayerTest {
+    private static final Credentials NODE = Credentials.of(ClusterKey.create(), Identity.node("site", "n1"));
+    private static final int TIMEOUT_MILLIS = 30_000;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final SSLEngine clientEngine = NODE.newEngine(true);
+    private final FrameStream client;
+    private final FrameStream server;
+
+    TlsLayerTest() throws Exception {
+        LibCryptoProvider.install();
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (StreamSocket listener = StreamSocket.listen(loopback, 0)) {
+            client = new FrameStream(StreamSocket.connect(loopback, listener.port(), TIMEOUT_MILLIS));
+            server = new FrameStream(listener.accept());
+        }
+        client.socket().timeout(TIMEOUT_MILLIS);
+        server.socket().timeout(TIMEOUT_MILLIS);
+        Future<Identity> accepted = threads.submit(() -> server.startTls(NODE, false));
+        client.socket().startTls(clientEngine);
+        accepted.get();
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        server.close();
+        threads.close();
+    }
+
+    private static byte[] payload(int number) {
+        Random random = new Random(number);
+        byte[] bytes = new byte[random.nextInt(1 << (number % 22))];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    private static int send(FrameStream stream, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            stream.send(1, i, payload(i));
+        }
+        return count;
+    }
+
+    private static int receive(FrameStream stream, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            stream.receive();
+            assertArrayEquals(payload(i), stream.payload());
+        }
+        return count;
+    }
+
+    @Test
+    void framesOfAllSizesTravelInBothDirectionsAtOnce() throws Exception {
+        List<Callable<Integer>> tasks = List.of(
+                () -> send(client, 200),
+                () -> send(server, 200),
+                () -> receive(client, 200),
+                () -> receive(server, 200));
+        for (Future<Integer> task : threads.invokeAll(tasks)) {
+            task.get();
+        }
+    }
+
+    @Test
+    void everyFrameIsEitherBufferedOrReportedByTheDescriptor() throws IOException {
+        for (int i = 0; i < 20; i++) {
+            client.send(1, i, new byte[2000]);
+        }
+        try (Epoll epoll = new Epoll()) {
+            epoll.add(server.socket().fd());
+            for (int i = 0; i < 20; i++) {
+                if (!server.hasBufferedFrame()) {
+                    assertEquals(1, epoll.await(TIMEOUT_MILLIS));
+                }
+                server.receive();
+                assertEquals(i, server.sequence());
+            }
+        }
+        assertFalse(server.receiveNow());
+    }
+
+    @Test
+    void framesContinueAfterKeyUpdates() throws IOException {
+        for (int i = 0; i < 6; i++) {
+            clientEngine.beginHandshake(); // in TLS 1.3, this requests new keys for both directions
+            receive(server, send(client, 3));
+            if (i % 2 == 1) {
+                receive(client, send(server, 3));
+            }
+        }
+    }
+
+    @Test
+    void repeatedRecordEndsTheStream() throws IOException {
+        send(client, 1);
+        NativeMemory record = new NativeMemory(1024);
+        int length = server.socket().readRaw(record.address(), 1024, true);
+        client.socket().writeRaw(record.address(), length, false);
+        receive(server, 1);
+        client.socket().writeRaw(record.address(), length, false);
+        assertThrows(SSLException.class, server::receive);
+    }
+}
