@@ -3,12 +3,12 @@
  *
  *   fulcrum-vessel PID UID GID MONOTONIC_NS BOOTTIME_NS
  *
- * This program enters a new user, PID and time namespace. It starts a first process there, which has pid 1 and reaps
- * ended processes. The first process starts the body with the same pid as at home (clone3, set_tid). The runtime then
- * begins to trace the body (PTRACE_SEIZE) and fills it. This program reports each step on standard output, and waits on
- * standard input for the runtime:
+ * This program enters new user, PID, time, network, IPC, UTS and cgroup namespaces, and an empty root directory. It
+ * starts a first process there, which has pid 1 and reaps ended processes. The first process starts the body with the
+ * same pid as at home (clone3, set_tid). The runtime then begins to trace the body (PTRACE_SEIZE) and fills it. This
+ * program reports each step on standard output, and waits on standard input for the runtime:
  *
- *   > user PID     in the new user namespace; the runtime writes its uid_map and gid_map
+ *   > user PID     in the new user namespace; the runtime writes its uid_map and gid_map, and sets its control groups
  *   < any line
  *   > init PID     pid 1 of the namespace, as seen from outside; the body is its only child
  *   > ready        the body waits
@@ -18,7 +18,11 @@
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
+#include <grp.h>
+#include <linux/capability.h>
 #include <linux/close_range.h>
+#include <linux/keyctl.h>
+#include <linux/mount.h>
 #include <linux/sched.h>
 #include <sched.h>
 #include <signal.h>
@@ -73,16 +77,51 @@ static void shift_clocks(const struct request *o)
     close(fd);
 }
 
+/* Returns a descriptor of an empty, read-only file system that is mounted nowhere, or -1. */
+static int empty_directory(void)
+{
+    int directory = -1, context = (int)syscall(SYS_fsopen, "tmpfs", FSOPEN_CLOEXEC);
+    if (context < 0)
+        return -1;
+    if (syscall(SYS_fsconfig, context, FSCONFIG_CMD_CREATE, NULL, NULL, 0) == 0)
+        directory = (int)syscall(SYS_fsmount, context, FSMOUNT_CLOEXEC, MOUNT_ATTR_RDONLY);
+    close(context);
+    return directory;
+}
+
+/*
+ * Changes the root directory. Afterwards, the kernel also refuses new user namespaces. Only a caller other than root
+ * gets a mount namespace, because its copies of the node's mounts would keep file systems busy.
+ */
+static void enter_empty_root(int directory)
+{
+    if (directory < 0 && unshare(CLONE_NEWNS) == 0)
+        directory = empty_directory();
+    if (directory < 0 || fchdir(directory) != 0 || chroot(".") != 0)
+        fail("empty root directory");
+}
+
+/* Keeps only the capability that gives new threads the same ids as at home. It is valid only in the own namespaces. */
+static long drop_capabilities(void)
+{
+    struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+    struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {0};
+    for (int capability = 0; prctl(PR_CAPBSET_DROP, capability, 0, 0, 0) == 0; capability++)
+        ;
+    sets[CAP_TO_INDEX(CAP_CHECKPOINT_RESTORE)].permitted = CAP_TO_MASK(CAP_CHECKPOINT_RESTORE);
+    sets[CAP_TO_INDEX(CAP_CHECKPOINT_RESTORE)].effective = CAP_TO_MASK(CAP_CHECKPOINT_RESTORE);
+    return syscall(SYS_capset, &header, sets);
+}
+
 static __attribute__((noreturn)) void be_body(const struct request *o)
 {
     /* The body is killed when its parent, pid 1 of the namespace, ends. No other process could manage it. */
     prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
-    if (setresgid(o->gid, o->gid, o->gid) != 0 || setresuid(o->uid, o->uid, o->uid) != 0)
-        _exit(1);
+    if (setresgid(o->gid, o->gid, o->gid) != 0 || setresuid(o->uid, o->uid, o->uid) != 0 || drop_capabilities() != 0)
+        fail("dropping rights");
     prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     prctl(PR_SET_DUMPABLE, 1, 0, 0, 0);
     prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0); /* set again, because setresuid clears this setting */
-    (void)!chdir("/");
     syscall(SYS_close_range, 0U, ~0U, 0U);
     for (;;)
         syscall(SYS_pause);
@@ -158,14 +197,19 @@ int main(int argc, char **argv)
 {
     struct request o = parse(argc, argv);
     setpgid(0, 0); /* Ctrl-C in the runtime's terminal must not reach the body */
+    if (geteuid() == 0 && setgroups(0, NULL) != 0)
+        fail("dropping supplementary groups");
+    syscall(SYS_keyctl, KEYCTL_JOIN_SESSION_KEYRING, NULL); /* leaves the runtime's keys, if the kernel has keys */
+    int root = empty_directory();
     if (unshare(CLONE_NEWUSER) != 0)
         fail("new user namespace");
     printf("user %d\n", getpid());
     fflush(stdout);
     await_line();
-    if (unshare(CLONE_NEWPID | CLONE_NEWTIME) != 0)
-        fail("new pid and time namespace");
+    if (unshare(CLONE_NEWPID | CLONE_NEWTIME | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS | CLONE_NEWCGROUP) != 0)
+        fail("new namespaces");
     shift_clocks(&o);
+    enter_empty_root(root);
     pid_t init = fork();
     if (init < 0)
         fail("fork");

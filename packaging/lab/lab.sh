@@ -5,7 +5,7 @@
 #   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--cpus F] [--memory MIB] [--swap MIB] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | status [--json] | down
 #
 # The namespaces exist as long as the processes that hold them. Nothing is mounted or linked outside of these
-# namespaces. When these holders are dead, only the control groups of --cpus and --memory, the file of --swap and the
+# namespaces. When these holders are dead, only the control groups of nodes and guests, the file of --swap and the
 # state directory are left. The holders are recorded in the state directory as soon as they exist, and each of them has
 # FULCRUM_LAB_MARK in its environment. So `down` also finds the holders of a lab that crashed while it was starting.
 #
@@ -288,6 +288,7 @@ make_node() { # NODE NUMBER
   until_deadline "$namespace_seconds" test -e "$state/$node/ready" ||
     die 1 "node $node did not start: $(tail -n 3 "$state/lab.log" 2>/dev/null)"
   remember "$state/$node/init" "$(child_of "$unshare_pid")"
+  stat -L -c %i "/proc/$(init_of "$node")/ns/pid" >"$state/$node/pid-namespace"
   if has_limits; then enter_groups "$node" "$(init_of "$node")"; fi
   connect_to_bridge "$(init_of "$node")" "$node" "$(address "$number")"
 }
@@ -321,6 +322,8 @@ groups_of() { # [NODE]
 enter_groups() { # NODE PID
   local group
   for group in $(groups_of "$1"); do
+    # With cgroup v2, a group with processes cannot limit its children, which are the groups of guests.
+    [ -d /sys/fs/cgroup/cpu ] || group+=/fulcrum-node
     mkdir -p "$group"
     echo "$2" >"$group/cgroup.procs"
   done
@@ -349,11 +352,19 @@ limit() { # NODE
   done
 }
 
+# Prints the control groups that the runtime of a node has made for guests. Their names contain its PID namespace. If
+# another lab has got the same number meanwhile, its groups contain processes.
+guest_groups_of() { # NODE
+  local namespace
+  read -r namespace 2>/dev/null <"$state/$1/pid-namespace" || return 0
+  find /sys/fs/cgroup -type d -name "fulcrum-guest-$namespace-*" ! -exec grep -q . {}/cgroup.procs \; -print 2>/dev/null || true
+}
+
 # Removes the control groups. This is possible only after the last process in them has ended.
 remove_groups() {
   local node group
   for node in '' $(node_names); do
-    for group in $(groups_of "$node"); do
+    for group in $(guest_groups_of "$node") $(groups_of "$node" | sed 's|.*|&/fulcrum-node &|'); do
       [ ! -d "$group" ] || until_deadline "$namespace_seconds" rmdir "$group" 2>/dev/null ||
         say "the control group $group is still in use"
     done

@@ -172,6 +172,21 @@ public final class Nr {
     /** ptrace(2). */
     public static final int PTRACE = 101;
 
+    /** geteuid(2). */
+    public static final int GETEUID = 107;
+
+    /** getgroups(2). */
+    public static final int GETGROUPS = 115;
+
+    /** setgroups(2). */
+    public static final int SETGROUPS = 116;
+
+    /** setfsuid(2). */
+    public static final int SETFSUID = 122;
+
+    /** setfsgid(2). */
+    public static final int SETFSGID = 123;
+
     /** rt_sigtimedwait(2). */
     public static final int RT_SIGTIMEDWAIT = 128;
 
@@ -393,6 +408,9 @@ public final class Nr {
 
     /** pidfd_getfd(2). */
     public static final int PIDFD_GETFD = 438;
+
+    /** faccessat2(2). */
+    public static final int FACCESSAT2 = 439;
 
     /** semctl(2). */
     public static final int SEMCTL = 66;

@@ -15,6 +15,7 @@ import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 
 /**
  * A control message between two members of the cluster. {@link WireTable} assigns each type of message its number on
@@ -85,7 +86,7 @@ public sealed interface ControlMessage {
     record JobAnswer(long id, JobTicket ticket) implements Answer {}
 
     /** Asks whether the receiver has these files. */
-    record FilesQuestion(long id, List<FileIdentity> files) implements Question {}
+    record FilesQuestion(long id, SiteUser user, List<FileIdentity> files) implements Question {}
 
     /** Answer to {@link FilesQuestion}: one result per file, in the same order. */
     record FilesAnswer(long id, List<FileIdentity.Match> matches) implements Answer {}

@@ -27,6 +27,7 @@ import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Identity;
 import org.jgroups.Address;
 import org.jgroups.util.UUID;
@@ -405,10 +406,11 @@ public final class ControlPlane implements Peers, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<List<FileIdentity.Match>> compareFiles(String node, List<FileIdentity> files) {
+    public CompletableFuture<List<FileIdentity.Match>> compareFiles(
+            String node, SiteUser user, List<FileIdentity> files) {
         return ask(
                 node,
-                id -> new ControlMessage.FilesQuestion(id, files),
+                id -> new ControlMessage.FilesQuestion(id, user, files),
                 ControlMessage.FilesAnswer.class,
                 ControlMessage.FilesAnswer::matches);
     }

@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 
 /** Layouts of the messages with which two nodes compare files. */
 final class FileLayouts {
@@ -13,13 +14,18 @@ final class FileLayouts {
 
     static MessageLayout<ControlMessage.FilesQuestion> question() {
         return new MessageLayout<>(
-                1,
+                2,
                 (out, m) -> {
                     out.writeLong(m.id());
+                    WireFields.text(out, m.user().site());
+                    out.writeInt(m.user().uid());
+                    out.writeInt(m.user().gid());
                     WireFields.list(out, m.files(), FileLayouts::write);
                 },
                 in -> new ControlMessage.FilesQuestion(
-                        in.readLong(), WireFields.list(in, Long.BYTES, FileLayouts::read)));
+                        in.readLong(),
+                        new SiteUser(WireFields.text(in), in.readInt(), in.readInt()),
+                        WireFields.list(in, Long.BYTES, FileLayouts::read)));
     }
 
     static MessageLayout<ControlMessage.FilesAnswer> answer() {

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 
 /** Answers the questions and orders of other members. The methods run on virtual threads and may block. */
 public interface PeerRequestHandler {
@@ -48,7 +49,7 @@ public interface PeerRequestHandler {
     Reservation.Reply reserve(Reservation.Request request) throws OperatorException;
 
     /** Compares files of another node with this node's files. Returns one result per file, in the same order. */
-    List<FileIdentity.Match> compareFiles(List<FileIdentity> files) throws OperatorException;
+    List<FileIdentity.Match> compareFiles(SiteUser user, List<FileIdentity> files) throws OperatorException;
 
     /** Allows a caller on another node of this site to start one job here. */
     JobTicket admitJob(JobOwner owner) throws OperatorException;

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 
 /**
  * Refuses all requests with the same error.
@@ -58,7 +59,7 @@ record RefusingRequestHandler(String code, String text) implements PeerRequestHa
     }
 
     @Override
-    public List<FileIdentity.Match> compareFiles(List<FileIdentity> files) throws OperatorException {
+    public List<FileIdentity.Match> compareFiles(SiteUser user, List<FileIdentity> files) throws OperatorException {
         throw refusal();
     }
 

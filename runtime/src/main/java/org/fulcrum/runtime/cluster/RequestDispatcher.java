@@ -87,7 +87,7 @@ final class RequestDispatcher {
                 case ControlMessage.FilesQuestion q ->
                     reply.accept(
                             from,
-                            new ControlMessage.FilesAnswer(id, handler.get().compareFiles(q.files())));
+                            new ControlMessage.FilesAnswer(id, handler.get().compareFiles(q.user(), q.files())));
                 case ControlMessage.AvailabilityQuestion q ->
                     reply.accept(
                             from,
@@ -127,7 +127,8 @@ final class RequestDispatcher {
             case ControlMessage.AvailabilityQuestion q -> false;
             case ControlMessage.PlanQuestion q -> false;
             case ControlMessage.JobQuestion q -> false;
-            case ControlMessage.FilesQuestion q -> handler.get().acceptsGuestsOf(site);
+            case ControlMessage.FilesQuestion q ->
+                q.user().site().equals(site) && handler.get().acceptsGuestsOf(site);
             case ControlMessage.MailQuestion q -> handler.get().mayAskForMailbox(site, q.query());
             case ControlMessage.TermsQuestion q -> false;
         };

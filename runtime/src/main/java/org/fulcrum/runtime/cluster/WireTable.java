@@ -53,15 +53,17 @@ final class WireTable {
 
     private static MessageLayout<ControlMessage.MailQuestion> mailQuestion() {
         return new MessageLayout<>(
-                2,
+                3,
                 (out, m) -> {
                     out.writeLong(m.id());
                     mailAddress(out, m.query().sender());
                     mailAddress(out, m.query().receiver());
+                    WireFields.text(out, m.query().site());
                     out.writeInt(m.query().uid());
                 },
                 in -> new ControlMessage.MailQuestion(
-                        in.readLong(), new MailboxQuery(mailAddress(in), mailAddress(in), in.readInt())));
+                        in.readLong(),
+                        new MailboxQuery(mailAddress(in), mailAddress(in), WireFields.text(in), in.readInt())));
     }
 
     private static void mailAddress(Output out, Address address) {

@@ -2,15 +2,20 @@ package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.Body;
+import org.fulcrum.runtime.linux.BodyFiles;
 import org.fulcrum.runtime.linux.Clocks;
 import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.linux.HostUsers;
 import org.fulcrum.runtime.linux.Notifications;
+import org.fulcrum.runtime.linux.UserFiles;
 import org.fulcrum.runtime.linux.Vessel;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +35,10 @@ final class BodyConstruction {
     private final CommandQueue commands;
     private final String reattachToken;
     private final CompletableFuture<FrameStream> pagesStream = new CompletableFuture<>();
-    private volatile @Nullable ProcessKey key;
+    private final AdmittedGuest admitted;
+    private final BodyFiles files = new BodyFiles();
+    private volatile @Nullable GuestGroup group;
+    private volatile @Nullable UserFiles userFiles;
     private volatile @Nullable Body body;
     private volatile @Nullable GuestMail mail;
     private volatile long epoch;
@@ -40,19 +48,16 @@ final class BodyConstruction {
      *
      * @param reattachToken token with which a restarted home node can reconnect
      */
-    BodyConstruction(GuestBodies host, CommandQueue commands, String reattachToken) {
+    BodyConstruction(GuestBodies host, AdmittedGuest admitted, CommandQueue commands, String reattachToken) {
         this.host = host;
+        this.admitted = admitted;
         this.commands = commands;
         this.reattachToken = reattachToken;
     }
 
-    /**
-     * Returns the process to which the body belongs. Before the home node has sent this information, returns a
-     * placeholder for log messages.
-     */
+    /** Returns the process to which the body belongs. */
     ProcessKey key() {
-        ProcessKey k = key;
-        return k == null ? new ProcessKey("unknown", 1) : k;
+        return admitted.key();
     }
 
     /** Returns the pid of the body in this node's PID namespace, or 0 if the body does not exist yet. */
@@ -64,6 +69,11 @@ final class BodyConstruction {
     /** Returns the epoch of the body. */
     long epoch() {
         return epoch;
+    }
+
+    /** Returns the files of this node that the program may map. */
+    UserFiles userFiles() {
+        return Objects.requireNonNull(userFiles, "the body has not been created yet");
     }
 
     /** Returns the mailbox of the body. */
@@ -86,20 +96,14 @@ final class BodyConstruction {
 
     /** Creates an empty body. Answers with the tokens for the home node and the files that this node lacks. */
     void prepare(CommandQueue.HomeCommand command, Wire.Prepare p) throws IOException {
-        key = new ProcessKey(p.home(), p.pid());
-        mail = new GuestMail(host.mailboxes(), key(), p.uid(), p.gid());
         try {
-            Clocks.Reading offsets = Clocks.offsetsFor(new Clocks.Reading(p.monotonicNanos(), p.bootNanos()));
-            body = Body.create(
-                    host.vesselProgram(),
-                    new Vessel.BodySpec(p.pid(), p.uid(), p.gid(), offsets.monotonic(), offsets.boot()),
-                    new VdsoImage(p.vdso()));
+            createBody(p);
         } catch (IOException | RuntimeException e) {
             commands.reportFailure(command, "creating the body: " + e.getMessage());
             return;
         }
         List<String> missing = p.files().stream()
-                .filter(f -> host.hashes().compare(f) != FileIdentity.Match.SAME)
+                .filter(f -> !files.addIfSame(f, userFiles()))
                 .map(FileIdentity::path)
                 .toList();
         epoch = p.epoch();
@@ -112,16 +116,46 @@ final class BodyConstruction {
                         .payload());
     }
 
+    private void createBody(Wire.Prepare p) throws IOException {
+        if (mail != null || !new ProcessKey(p.home(), p.pid()).equals(key()) || p.uid() != admitted.uid()) {
+            throw new IOException(
+                    "this node has admitted only one body, for process " + key() + " of user " + admitted.uid());
+        }
+        HostUsers users = host.mailboxes().users();
+        SiteUser user = new SiteUser(admitted.site(), admitted.uid(), p.gid());
+        mail = new GuestMail(host.mailboxes(), key(), user.uid(), users.forMail(user));
+        userFiles = new UserFiles(host.hashes(), users.forFiles(user));
+        GuestGroup newGroup = host.groups().create(admitted.bytes());
+        group = newGroup;
+        Clocks.Reading offsets = Clocks.offsetsFor(new Clocks.Reading(p.monotonicNanos(), p.bootNanos()));
+        body = Body.create(
+                host.vesselProgram(),
+                new Vessel.BodySpec(
+                        p.pid(),
+                        p.uid(),
+                        p.gid(),
+                        offsets.monotonic(),
+                        offsets.boot(),
+                        users.forBody(user),
+                        newGroup.directories()),
+                new VdsoImage(p.vdso()));
+    }
+
     /** Returns the image with the mailbox that the body has on this node. */
     Wire.CapturedProcess localImage(Wire.CapturedProcess sent) throws IOException {
-        return new Wire.CapturedProcess(mail().imageForBody(sent.image()), sent.pageRuns(), sent.wholeMappings());
+        return new Wire.CapturedProcess(
+                mail().imageForBody(sent.image(), files), sent.pageRuns(), sent.wholeMappings());
     }
 
     /** Lays out the memory of the body, receives the pages and creates the threads. */
     Notifications build(CommandQueue.HomeCommand command, Wire.CapturedProcess image, boolean hugePages)
             throws IOException {
         Body b = body();
-        b.layOut(image.image(), image.pageRuns(), image.wholeMappings(), hugePages);
+        // Each thread needs a slot in the deputy, so the program cannot have more threads while it is away.
+        Objects.requireNonNull(group).limitThreads(image.image().scratchSlots());
+        try (files) {
+            b.layOut(image.image(), image.pageRuns(), image.wholeMappings(), files, hugePages);
+        }
         command.answer(Frames.LAID_OUT, new byte[0]);
         try (FrameStream source =
                 CommandQueue.await(pagesStream, PAGES_TIMEOUT_MILLIS, "the memory pages did not arrive")) {
@@ -130,11 +164,17 @@ final class BodyConstruction {
         return b.complete(image.image(), mail().hasMailbox());
     }
 
-    /** Ends the process of the body and removes its mailbox. */
+    /** Ends the process of the body and removes its control group and its mailbox. */
     void closeBody() {
         Body b = body;
         if (b != null) {
             b.close();
+        }
+        files.close();
+        GuestGroup g = group;
+        if (g != null) {
+            g.reportMemoryKill(key());
+            g.close();
         }
         GuestMail m = mail;
         if (m != null) {

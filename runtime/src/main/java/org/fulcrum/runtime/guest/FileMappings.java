@@ -10,8 +10,9 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.BodyMappings;
-import org.fulcrum.runtime.linux.FileHashes;
+import org.fulcrum.runtime.linux.Descriptors;
 import org.fulcrum.runtime.linux.Kernel;
+import org.fulcrum.runtime.linux.UserFiles;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;
@@ -47,7 +48,7 @@ final class FileMappings {
     private final Body body;
     private final BodyMappings mappings;
     private final CommandQueue commands;
-    private final FileHashes hashes;
+    private final UserFiles files;
 
     /** The body's descriptors of incomplete copies, by the notification of their call. Only for the tracer thread. */
     private final Map<Long, Long> copies = new HashMap<>();
@@ -55,14 +56,14 @@ final class FileMappings {
     /**
      * Creates the mappings of one body.
      *
-     * @param hashes tests whether this node has the same file
+     * @param files tests whether this node has the same file
      */
-    FileMappings(BodyContext context, CommandQueue commands, FileHashes hashes) {
+    FileMappings(BodyContext context, CommandQueue commands, UserFiles files) {
         this.context = context;
         body = context.body();
         mappings = new BodyMappings(body);
         this.commands = commands;
-        this.hashes = hashes;
+        this.files = files;
     }
 
     /** Returns whether a call maps a file privately or only for reading. */
@@ -112,9 +113,8 @@ final class FileMappings {
 
     private void mapOrCopy(PendingCall call, FileIdentity file) throws IOException {
         long[] arguments = call.arguments();
-        FileIdentity.Match match = hashes.compare(file);
-        long mapped =
-                match == FileIdentity.Match.SAME ? change(() -> mappings.mapFile(file.path(), arguments)) : UNAVAILABLE;
+        FileIdentity.Match match = files.compare(file);
+        long mapped = match == FileIdentity.Match.SAME ? mapLocalFile(call, file) : UNAVAILABLE;
         if (mapped == UNAVAILABLE && arguments[1] <= MAX_COPY_BYTES) {
             mapped = change(() -> beginCopy(call, file));
             if (mapped >= 0) {
@@ -123,6 +123,26 @@ final class FileMappings {
             }
         }
         finish(call, mapped);
+    }
+
+    private long mapLocalFile(PendingCall call, FileIdentity file) {
+        int opened = files.openIfSame(file);
+        if (opened < 0) {
+            return UNAVAILABLE;
+        }
+        try {
+            return change(() -> {
+                long fd = context.notifications().addDescriptor(call.notification(), opened);
+                if (Kernel.failed(fd)) {
+                    return fd;
+                }
+                long mapped = mappings.map(fd, call.arguments());
+                mappings.close(fd);
+                return mapped;
+            });
+        } finally {
+            Descriptors.close(opened);
+        }
     }
 
     private long beginCopy(PendingCall call, FileIdentity file) {

@@ -19,6 +19,9 @@ import org.fulcrum.runtime.wire.StreamServer;
 
 /** All bodies that this node hosts. Thread-safe. */
 public final class GuestBodies implements AutoCloseable {
+    /** Memory of this node that guests must leave free, in bytes. */
+    public static final long SPARE_BYTES = 64L << 20;
+
     private static final long PAGES_TOKEN_LIFE_MILLIS = 60_000;
 
     private final StreamServer server;
@@ -26,6 +29,7 @@ public final class GuestBodies implements AutoCloseable {
     private final Path vesselProgram;
     private final Mailboxes mailboxes;
     private final Runnable onChange;
+    private final GuestGroups groups = new GuestGroups();
     private final Set<GuestBody> guests = ConcurrentHashMap.newKeySet();
 
     /**
@@ -48,12 +52,12 @@ public final class GuestBodies implements AutoCloseable {
      *
      * @param lifeMillis lifetime of the token in milliseconds
      */
-    public String expectGuest(long lifeMillis) {
-        return server.issueToken(Frames.PURPOSE_HOST, lifeMillis, this::admit);
+    public String expectGuest(AdmittedGuest admitted, long lifeMillis) {
+        return server.issueToken(Frames.PURPOSE_HOST, lifeMillis, stream -> admit(admitted, stream));
     }
 
-    private void admit(FrameStream stream) {
-        GuestBody guest = new GuestBody(this, stream);
+    private void admit(AdmittedGuest admitted, FrameStream stream) {
+        GuestBody guest = new GuestBody(this, admitted, stream);
         guests.add(guest);
         guest.serve();
     }
@@ -86,6 +90,10 @@ public final class GuestBodies implements AutoCloseable {
 
     Mailboxes mailboxes() {
         return mailboxes;
+    }
+
+    GuestGroups groups() {
+        return groups;
     }
 
     Path vesselProgram() {

@@ -35,18 +35,15 @@ public final class GuestBody {
     private final CommandQueue commands = new CommandQueue(this);
     private boolean receivesCalls;
 
-    GuestBody(GuestBodies host, FrameStream stream) {
+    GuestBody(GuestBodies host, AdmittedGuest admitted, FrameStream stream) {
         this.host = host;
         home = new HomeLine(this, residency, host, stream);
         exitReport = new ExitReport(home);
-        construction = new BodyConstruction(host, commands, home.token());
+        construction = new BodyConstruction(host, admitted, commands, home.token());
         capture = new BodyCapture(host, residency);
     }
 
-    /**
-     * Returns the process to which the body belongs. Before the home node has sent this information, returns a
-     * placeholder for log messages.
-     */
+    /** Returns the process to which the body belongs. */
     ProcessKey key() {
         return construction.key();
     }
@@ -154,8 +151,8 @@ public final class GuestBody {
                 new PendingCalls(notifications, construction.epoch()),
                 meter,
                 exitReport);
-        startSession(
-                Session.create(context, commands, construction.mail(), image.image(), sent.usage(), host.hashes()));
+        startSession(Session.create(
+                context, commands, construction.mail(), image.image(), sent.usage(), construction.userFiles()));
         command.answer(Frames.READY, new byte[0]);
     }
 

@@ -1,14 +1,19 @@
 package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.linux.BodyFiles;
 import org.fulcrum.runtime.linux.Epoll;
+import org.fulcrum.runtime.linux.HostUser;
+import org.fulcrum.runtime.mailbox.MailPaths;
 import org.fulcrum.runtime.mailbox.MailboxFile;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.Vma;
 
 /** The mailbox of a body, if the body has one. */
 final class GuestMail {
@@ -19,6 +24,7 @@ final class GuestMail {
     private final ProcessKey key;
     private final int uid;
     private final int gid;
+    private final MailPaths paths;
     private volatile Set<Object> files = Set.of();
 
     /**
@@ -34,14 +40,15 @@ final class GuestMail {
      *
      * @param mailboxes mailboxes on this node
      * @param key process to which the body belongs
-     * @param uid user id of the process
-     * @param gid group id of the process
+     * @param homeUid user id of the process on its home node
+     * @param owner user of this node that owns the mailbox
      */
-    GuestMail(Mailboxes mailboxes, ProcessKey key, int uid, int gid) {
+    GuestMail(Mailboxes mailboxes, ProcessKey key, int homeUid, HostUser owner) {
         this.mailboxes = mailboxes;
         this.key = key;
-        this.uid = uid;
-        this.gid = gid;
+        uid = owner.uid();
+        gid = owner.gid();
+        paths = mailboxes.mailPaths(key, homeUid, owner);
     }
 
     /**
@@ -49,17 +56,15 @@ final class GuestMail {
      * node or from a node where the program ran before. Returns empty for any other path.
      */
     Optional<MailboxFile> file(String path) {
-        return mailboxes.mailPaths(key, uid, gid).file(path);
+        return paths.file(path);
     }
 
     /** Returns the program's own connection that a path names. Returns empty for any other path. */
     Optional<Connection> connection(String path) {
-        return mailboxes
-                .mailPaths(key, uid, gid)
-                .connection(path)
+        return paths.connection(path)
                 .map(name -> name.endsWith(EPOLL_SUFFIX)
                         ? GuestMail::giveEpoll
-                        : installer -> mailboxes.connections().give(name, installer));
+                        : installer -> mailboxes.connections(uid).give(name, installer));
     }
 
     private static boolean giveEpoll(IntPredicate installer) {
@@ -68,10 +73,19 @@ final class GuestMail {
         }
     }
 
-    /** Returns the image from which the body is built, with the program's mailbox on this node. */
-    ProcessImage imageForBody(ProcessImage image) throws IOException {
-        Mailboxes.Arrival arriving = mailboxes.prepareArrival(key, image, uid, gid);
+    /**
+     * Returns the image from which the body is built, with the program's mailbox on this node. Adds the mailbox to
+     * {@code bodyFiles}.
+     */
+    ProcessImage imageForBody(ProcessImage image, BodyFiles bodyFiles) throws IOException {
+        Mailboxes.Arrival arriving = mailboxes.prepareArrival(key, imageForMove(image), uid, gid);
         files = arriving.files();
+        for (Vma v : arriving.image().mappings()) {
+            if (v.mailbox()
+                    && !bodyFiles.add(v.path(), (int) new MailboxFile(Path.of(v.path()), true, uid, gid).open(0))) {
+                throw new IOException("cannot open the mailbox " + v.path());
+            }
+        }
         return arriving.image();
     }
 

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.guest;
 
-import org.fulcrum.runtime.linux.FileHashes;
+import org.fulcrum.runtime.linux.UserFiles;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
 
@@ -35,7 +35,7 @@ record Session(
      * Creates the objects for a body that is complete and has not run yet.
      *
      * @param earlierUsage resource usage of the program before the move
-     * @param hashes tests whether this node has the same file as the home node
+     * @param files tests whether this node has the same file as the home node
      */
     static Session create(
             BodyContext context,
@@ -43,7 +43,7 @@ record Session(
             GuestMail mail,
             ProcessImage image,
             ProcessUsage earlierUsage,
-            FileHashes hashes) {
+            UserFiles files) {
         BodyUsage usage = new BodyUsage(context.body(), context.threads(), earlierUsage);
         MaskedWaits maskedWaits = new MaskedWaits(context.body().process());
         BodyTracing tracing = new BodyTracing(context, maskedWaits, usage);
@@ -54,7 +54,7 @@ record Session(
         SignalDelivery signals = new SignalDelivery(context, tracing);
         UsageCalls usageCalls = new UsageCalls(context, usage);
         GuestTimers timers = new GuestTimers(context, signals, image);
-        FileMappings fileMappings = new FileMappings(context, commands, hashes);
+        FileMappings fileMappings = new FileMappings(context, commands, files);
         Results results = new Results(
                 context, commands, signals, emptyPolls, maskedWaits, usage, usageCalls, timers, fileMappings);
         MemoryCalls memoryCalls = new MemoryCalls(image.openMemory());

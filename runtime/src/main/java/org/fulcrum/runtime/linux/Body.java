@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Errno;
@@ -114,7 +115,8 @@ public final class Body implements AutoCloseable {
      *
      * @param hugePages whether the kernel may use transparent huge pages for the body
      */
-    public void layOut(ProcessImage image, List<PageRun> runs, List<Vma> missingFiles, boolean hugePages) {
+    public void layOut(
+            ProcessImage image, List<PageRun> runs, List<Vma> missingFiles, BodyFiles files, boolean hugePages) {
         tracer.run(() -> {
             process.createScratch(image.scratchBase(), SignalRequeue.requiredSlots(image));
             if (!hugePages) { // must come before the body has memory: existing huge pages would stay
@@ -124,7 +126,7 @@ public final class Body implements AutoCloseable {
             HomeVdso bodyVdso = new HomeVdso(process, homeVdso, image.mappings());
             vdso = bodyVdso;
             MemoryLayout memory = new MemoryLayout(process, image, runs, missingFiles, bodyVdso);
-            memory.createMappings(true);
+            memory.createMappings(Optional.of(files));
             layout = memory;
         });
     }

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.linux;
 
-import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -14,8 +12,6 @@ public final class BodyMappings {
     private static final int MAP_ANONYMOUS = 0x20;
     private static final int MAP_NORESERVE = 0x4000;
     private static final long MAP_FIXED_NOREPLACE = 0x10_0000;
-    private static final int AT_CWD = -100;
-    private static final int O_CLOEXEC = 0x8_0000;
 
     private final Body body;
 
@@ -41,11 +37,6 @@ public final class BodyMappings {
         long unusedResult = body.callByCourier(Nr.MUNMAP, new long[] {address, length});
     }
 
-    /** Opens a file of this node in the body. Returns the descriptor, or a negative errno. */
-    private long open(String path) {
-        return body.callByCourier(Nr.OPENAT, new long[] {AT_CWD, text(path), O_CLOEXEC, 0});
-    }
-
     /**
      * Creates a file in memory that stands for a file of the home node. Unlike anonymous memory, a mapping of this copy
      * keeps its contents after MADV_DONTNEED.
@@ -54,7 +45,9 @@ public final class BodyMappings {
      * @return the descriptor in the body, or a negative errno
      */
     public long createCopy(String path, long bytes) {
-        long fd = body.callByCourier(Nr.MEMFD_CREATE, new long[] {text(ProcFs.COPY_NAME + path), MFD_CLOEXEC});
+        long fd = body.callByCourier(Nr.MEMFD_CREATE, new long[] {
+            store((ProcFs.COPY_NAME + path + "\0").getBytes(StandardCharsets.ISO_8859_1)), MFD_CLOEXEC
+        });
         if (!Kernel.failed(fd) && Kernel.failed(write(fd, bytes - 1, new byte[1]))) {
             close(fd);
             return -Errno.ENOMEM;
@@ -62,16 +55,10 @@ public final class BodyMappings {
         return fd;
     }
 
-    /** Writes a part of a copy. Returns 0 or a negative errno. */
+    /** Lets the body write a part of a copy, with its own rights and its own memory. Returns 0 or a negative errno. */
     public long write(long fd, long offset, byte[] part) {
-        try (RandomAccessFile copy = new RandomAccessFile(
-                "/proc/" + body.process().hostTid(body.process().courier()) + "/fd/" + fd, "rw")) {
-            copy.seek(offset);
-            copy.write(part);
-            return 0;
-        } catch (IOException failed) {
-            return -Errno.ENOMEM;
-        }
+        long written = body.callByCourier(Nr.PWRITE64, new long[] {fd, store(part), part.length, offset});
+        return written == part.length ? 0 : -Errno.ENOMEM;
     }
 
     /**
@@ -86,26 +73,15 @@ public final class BodyMappings {
                 Nr.MMAP, new long[] {arguments[0], arguments[1], arguments[2], flags, fd, arguments[5]});
     }
 
-    /** Maps a file of this node, with the arguments and the result of {@link #map}. */
-    public long mapFile(String path, long[] arguments) {
-        long fd = open(path);
-        if (Kernel.failed(fd)) {
-            return fd;
-        }
-        long mapped = map(fd, arguments);
-        close(fd);
-        return mapped;
-    }
-
     /** Closes a descriptor of the body. */
     public void close(long fd) {
         long unusedResult = body.callByCourier(Nr.CLOSE, new long[] {fd});
     }
 
-    /** Writes a text into the body, and returns its address. */
-    private long text(String text) {
+    /** Writes bytes into the body, and returns their address. */
+    private long store(byte[] bytes) {
         Injection.Payload payload = body.process().injection().new Payload();
-        long at = payload.add((text + "\0").getBytes(StandardCharsets.ISO_8859_1));
+        long at = payload.add(bytes);
         payload.write();
         return at;
     }

@@ -51,9 +51,11 @@ public final class FileHashes implements AutoCloseable {
 
     /**
      * Compares a file of another node with the local file of the same path. Requests the local hash if it is needed.
+     *
+     * @param localPath path that leads to the local file
      */
-    public FileIdentity.Match compare(FileIdentity other) {
-        FileIdentity.Match match = FileStamp.of(other.path())
+    FileIdentity.Match compare(FileIdentity other, String localPath) {
+        FileIdentity.Match match = FileStamp.of(localPath)
                 .map(stamp -> identity(other.path(), stamp).match(other))
                 .orElse(FileIdentity.Match.DIFFERENT);
         if (match == FileIdentity.Match.UNDECIDED) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -324,7 +325,7 @@ public final class HomeProcess implements AutoCloseable {
             readFiles = new ReadOnlyFiles(process);
             MemoryLayout memory = new MemoryLayout(
                     process, image, runs, List.of(), new HomeVdso(process, HomeVdso.localImage(), image.mappings()));
-            memory.createMappings(false);
+            memory.createMappings(Optional.empty());
             layout = memory;
         });
     }

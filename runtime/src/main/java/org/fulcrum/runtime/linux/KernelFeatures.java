@@ -102,7 +102,9 @@ public final class KernelFeatures {
     }
 
     private static boolean createsVessel(Path program) {
-        try (Vessel vessel = Vessel.start(program, new Vessel.BodySpec(PROBE_PID, id("Uid"), id("Gid"), 0, 0))) {
+        HostUser user = new HostUser(id("Uid"), id("Gid"));
+        try (Vessel vessel =
+                Vessel.start(program, new Vessel.BodySpec(PROBE_PID, user.uid(), user.gid(), 0, 0, user, List.of()))) {
             return vessel.body() != 0;
         } catch (IOException | RuntimeException failed) {
             LOG.warn(

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.Injection.Step;
 import org.fulcrum.runtime.platform.MappingDiff;
 import org.fulcrum.runtime.platform.PageRun;
@@ -31,6 +33,10 @@ final class MemoryLayout {
     private static final int MM_MAP_BYTES = 104;
     private static final int MLOCK_ONFAULT = 1;
     private static final int STEPS_PER_BATCH = 2000;
+
+    /** Max number of descriptors that wait in a socket. With about 270, the sender would block. */
+    private static final int FILES_PER_BATCH = 64;
+
     private static final int O_RDWR_CLOEXEC_NOFOLLOW = 2 | 0x80000 | 0x20000;
     private static final int O_RDONLY_CLOEXEC = 0x80000;
 
@@ -41,7 +47,9 @@ final class MemoryLayout {
     private final HomeVdso vdso;
     private List<ProtectionOverrides.ProtectedRange> protectedRanges = List.of();
     private SealedPages sealed;
-    private boolean hasDescriptors;
+
+    /** The files of a new body, and the sockets over which the body receives them. */
+    private record FileSupply(BodyFiles files, TraceeDescriptors.Pair channel) {}
 
     MemoryLayout(TracedProcess process, ProcessImage image, List<PageRun> runs, List<Vma> missingFiles, HomeVdso vdso) {
         this.process = process;
@@ -55,10 +63,11 @@ final class MemoryLayout {
     /**
      * Removes the mappings that are not in the image, and creates the missing mappings of the image.
      *
-     * @param isNewVessel true for a new, empty process, whose own mappings must all be removed
+     * @param bodyFiles files for a new, empty process, whose own mappings must all be removed; empty for a process at
+     *     home, which opens its files itself
      */
-    void createMappings(boolean isNewVessel) {
-        hasDescriptors = !isNewVessel;
+    void createMappings(Optional<BodyFiles> bodyFiles) {
+        boolean isNewVessel = bodyFiles.isPresent();
         List<Vma> current = process.mappingsWithFlags();
         List<Vma> existing = current.stream().filter(v -> !v.kernelOwned()).toList();
         List<Vma> wanted = image.mappings().stream()
@@ -78,7 +87,14 @@ final class MemoryLayout {
         List<MappingDiff.Step> plan = MappingDiff.plan(
                 existing, wanted.stream().filter(v -> !shown.contains(v)).toList());
         unmap(plan);
-        map(plan);
+        Optional<FileSupply> supply = bodyFiles.map(
+                files -> new FileSupply(files, process.descriptors().channel()));
+        try {
+            map(plan, new Batch(supply));
+        } finally {
+            supply.ifPresent(s -> Descriptors.close(s.channel().runtimeFd()));
+        }
+        supply.ifPresent(s -> process.descriptors().close(s.channel().processFd()));
         objects.forEach(new SharedObjects(process, image.openMemory(), !isNewVessel)::map);
         makeWritable(wanted);
     }
@@ -119,8 +135,7 @@ final class MemoryLayout {
         process.batch(process.leader(), steps);
     }
 
-    private void map(List<MappingDiff.Step> plan) {
-        Batch batch = new Batch();
+    private void map(List<MappingDiff.Step> plan, Batch batch) {
         for (MappingDiff.Step s : plan) {
             switch (s.action()) {
                 case UNMAP -> {}
@@ -131,14 +146,16 @@ final class MemoryLayout {
         batch.flush();
     }
 
-    /**
-     * Collects steps and the file paths that they need. Executes the steps when there is no space for more steps or
-     * paths.
-     */
+    /** Collects steps, and executes them when there is no space for more steps or files. */
     private final class Batch {
         private final List<Step> steps = new ArrayList<>();
-        private Injection.Payload payload = process.injection().new Payload();
+        private final Optional<FileSupply> supply;
         private final Map<Integer, Vma> checks = new HashMap<>();
+        private int sentFiles;
+
+        Batch(Optional<FileSupply> supply) {
+            this.supply = supply;
+        }
 
         void keep(MappingDiff.Step s) {
             int protection = s.range().protection();
@@ -152,14 +169,14 @@ final class MemoryLayout {
 
         void map(Vma v) {
             int protection = v.protection();
-            if (v.mailbox()) {
+            if (supply.isPresent() && (v.mailbox() || v.fileBacked())) {
+                mapReceivedFile(v, supply.get());
+            } else if (v.mailbox()) {
                 flush();
                 mapOpenedFile(v, O_RDWR_CLOEXEC_NOFOLLOW, MAP_SHARED | MAP_NORESERVE);
-            } else if (v.fileBacked() && hasDescriptors) {
+            } else if (v.fileBacked()) {
                 flush();
                 mapOpenedFile(v, O_RDONLY_CLOEXEC, v.shared() ? MAP_SHARED : MAP_PRIVATE);
-            } else if (v.fileBacked()) {
-                mapFile(v, protection);
             } else {
                 int flags = (v.shared() ? MAP_SHARED : MAP_PRIVATE) | MAP_ANONYMOUS | MAP_FIXED | MAP_NORESERVE;
                 if (v.stack()) {
@@ -182,14 +199,16 @@ final class MemoryLayout {
             }
         }
 
-        /** Maps a file in a new vessel. A new vessel has no open descriptors, so the file gets descriptor 0. */
-        private void mapFile(Vma v, int protection) {
-            byte[] path = (v.filePath() + "\0").getBytes(java.nio.charset.StandardCharsets.ISO_8859_1);
-            long at = payload.add(path);
-            steps.add(Step.of("opening " + v.path(), Nr.OPENAT, -100, at, O_RDONLY_CLOEXEC, 0));
-            int flags = (v.shared() ? MAP_SHARED : MAP_PRIVATE) | MAP_FIXED;
+        /** Maps a file in a new vessel. Its only descriptor is the channel with number 1, so the file gets number 0. */
+        private void mapReceivedFile(Vma v, FileSupply from) {
+            from.files().send(v.filePath(), from.channel().runtimeFd());
+            sentFiles++;
+            steps.add(
+                    Step.of("receiving " + v.path(), Nr.RECVMSG, from.channel().processFd(), messageAddress(), 0));
+            int flags = (v.shared() ? MAP_SHARED : MAP_PRIVATE) | MAP_FIXED | (v.mailbox() ? MAP_NORESERVE : 0);
             checks.put(steps.size(), v);
-            steps.add(Step.of("mapping " + v.path(), Nr.MMAP, v.start(), v.length(), protection, flags, 0, v.offset()));
+            steps.add(Step.of(
+                    "mapping " + v.path(), Nr.MMAP, v.start(), v.length(), v.protection(), flags, 0, v.offset()));
             steps.add(Step.of("close", Nr.CLOSE, 0));
         }
 
@@ -220,14 +239,20 @@ final class MemoryLayout {
             process.callOrThrow(leader, "close", Nr.CLOSE, fd);
         }
 
+        private long messageAddress() {
+            return process.injection().scratch() + ParasiteLayout.PAYLOAD_AREA;
+        }
+
         private void flushIfFull() {
-            if (steps.size() >= STEPS_PER_BATCH || payload.remaining() < 2 * 4096) {
+            if (steps.size() >= STEPS_PER_BATCH || sentFiles >= FILES_PER_BATCH) {
                 flush();
             }
         }
 
         void flush() {
-            payload.write();
+            if (sentFiles > 0) {
+                process.memory().write(process.pid(), messageAddress(), Descriptors.message(messageAddress(), -1));
+            }
             long[] results = process.batch(process.leader(), steps);
             checks.forEach((i, v) -> {
                 if (results[i] != v.start()) {
@@ -237,7 +262,7 @@ final class MemoryLayout {
             });
             steps.clear();
             checks.clear();
-            payload = process.injection().new Payload();
+            sentFiles = 0;
         }
     }
 

@@ -125,17 +125,26 @@ public final class Notifications implements AutoCloseable {
      * @param number the copy's number in the body
      * @return false if the calling thread is gone, or if its limits do not allow this number
      */
-    public synchronized boolean answerWithDescriptor(long id, int descriptor, int number) {
+    public boolean answerWithDescriptor(long id, int descriptor, int number) {
+        return addDescriptor(id, descriptor, ADDFD_SET | ADDFD_SEND, number) >= 0;
+    }
+
+    /** Gives the body a copy of a descriptor while a call waits. Returns the copy's number, or a negative errno. */
+    public long addDescriptor(long id, int descriptor) {
+        return addDescriptor(id, descriptor, 0, 0);
+    }
+
+    private synchronized long addDescriptor(long id, int descriptor, int flags, int number) {
         if (closed) {
-            return false;
+            return -Errno.EBADF;
         }
         NativeMemory request = new NativeMemory(ADDFD_BYTES);
         request.putLong(0, id);
-        request.putInt(8, ADDFD_SET | ADDFD_SEND);
+        request.putInt(8, flags);
         request.putInt(12, descriptor);
         request.putInt(16, number);
         request.putInt(20, O_CLOEXEC);
-        return !Kernel.failed(Kernel.call(Nr.IOCTL, fd, ADDFD, request.address()));
+        return Kernel.call(Nr.IOCTL, fd, ADDFD, request.address());
     }
 
     private synchronized boolean send(long id, long value, int error, int flags) {

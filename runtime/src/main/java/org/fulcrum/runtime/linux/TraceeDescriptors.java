@@ -46,7 +46,7 @@ public final class TraceeDescriptors {
     /** Gives the process a copy of a descriptor of the runtime. Returns its number in the process. */
     public int give(int fd) {
         long at = injection.scratch() + ParasiteLayout.PAYLOAD_AREA;
-        Pair channel = pair(at, SOCK_STREAM_CLOEXEC);
+        Pair channel = channel();
         try {
             Descriptors.send(channel.runtimeFd(), fd);
             memory.write(pid, at, Descriptors.message(at, -1));
@@ -57,6 +57,11 @@ public final class TraceeDescriptors {
             close(channel.processFd());
             Descriptors.close(channel.runtimeFd());
         }
+    }
+
+    /** Creates a pair over which the process can receive descriptors. */
+    Pair channel() {
+        return pair(injection.scratch() + ParasiteLayout.PAYLOAD_AREA, SOCK_STREAM_CLOEXEC);
     }
 
     /**

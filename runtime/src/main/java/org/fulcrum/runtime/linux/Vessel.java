@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -33,8 +34,17 @@ public final class Vessel implements AutoCloseable {
      * @param gid group id of the owner
      * @param monotonicOffsetNanos CLOCK_MONOTONIC in the vessel minus that of this machine's initial time namespace
      * @param bootOffsetNanos the same for CLOCK_BOOTTIME
+     * @param hostUser user of this node that runs the body
+     * @param groups directories of the control groups that the vessel enters
      */
-    public record BodySpec(int pid, int uid, int gid, long monotonicOffsetNanos, long bootOffsetNanos) {}
+    public record BodySpec(
+            int pid,
+            int uid,
+            int gid,
+            long monotonicOffsetNanos,
+            long bootOffsetNanos,
+            HostUser hostUser,
+            List<Path> groups) {}
 
     /** Starts a vessel and waits until it is ready. */
     public static Vessel start(Path program, BodySpec spec) throws IOException {
@@ -68,6 +78,9 @@ public final class Vessel implements AutoCloseable {
             switch (words[0]) {
                 case "user" -> {
                     mapIds(Integer.parseInt(words[1]), spec);
+                    for (Path group : spec.groups()) {
+                        Files.writeString(group.resolve("cgroup.procs"), words[1]);
+                    }
                     in.write('\n');
                     in.flush();
                 }
@@ -80,15 +93,23 @@ public final class Vessel implements AutoCloseable {
         int body = ProcFs.children(pid1).stream()
                 .findFirst()
                 .orElseThrow(() -> new IOException("fulcrum-vessel has created no process for the body"));
+        // If memory runs out, the kernel must kill a guest before the runtime or a program of this node.
+        Files.writeString(Path.of("/proc/" + body + "/oom_score_adj"), "1000");
         return new Vessel(process, pid1, body);
     }
 
     /** Maps only the body's own user and group into its user namespace (user_namespaces(7)). */
     private static void mapIds(int pid, BodySpec spec) throws IOException {
         Path proc = Path.of("/proc", Integer.toString(pid));
-        Files.writeString(proc.resolve("uid_map"), String.format(Locale.ROOT, "%d %d 1\n", spec.uid(), spec.uid()));
+        Files.writeString(
+                proc.resolve("uid_map"),
+                String.format(
+                        Locale.ROOT, "%d %d 1\n", spec.uid(), spec.hostUser().uid()));
         Files.writeString(proc.resolve("setgroups"), "deny");
-        Files.writeString(proc.resolve("gid_map"), String.format(Locale.ROOT, "%d %d 1\n", spec.gid(), spec.gid()));
+        Files.writeString(
+                proc.resolve("gid_map"),
+                String.format(
+                        Locale.ROOT, "%d %d 1\n", spec.gid(), spec.hostUser().gid()));
     }
 
     /** Returns the id on this node of the vessel's first process, which has pid 1 in its PID namespace. */

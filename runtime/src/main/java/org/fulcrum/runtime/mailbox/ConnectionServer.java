@@ -2,6 +2,7 @@ package org.fulcrum.runtime.mailbox;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.IntFunction;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.linux.LocalConnection;
 import org.fulcrum.runtime.linux.LocalSocket;
@@ -20,11 +21,11 @@ final class ConnectionServer implements AutoCloseable {
     private static final int IDLE_MILLIS = 1_000;
 
     private final String node;
-    private final Connections connections;
+    private final IntFunction<Connections> connections;
     private final LocalSocket socket;
     private volatile boolean closed;
 
-    ConnectionServer(String node, Path directory, Connections connections) throws IOException {
+    ConnectionServer(String node, Path directory, IntFunction<Connections> connections) throws IOException {
         this.node = node;
         this.connections = connections;
         socket = LocalSocket.listen(directory.resolve(NAME));
@@ -55,7 +56,7 @@ final class ConnectionServer implements AutoCloseable {
                     .filter(owner -> owner.home().equals(node)
                             && owner.pid() == caller.peer().pid())
                     .isPresent();
-            if (!allowed || !connections.give(name, caller::sendDescriptor)) {
+            if (!allowed || !connections.apply(caller.peer().uid()).give(name, caller::sendDescriptor)) {
                 LOG.debug(
                         "refused to give process {} the connection {}",
                         caller.peer().pid(),

@@ -23,16 +23,10 @@ final class IncomingMail {
 
     private record Pair(Address sender, Address receiver) {}
 
-    private final Connections connections;
     private final Map<Pair, Reception> receptions = new HashMap<>();
 
-    /** Creates the reception. Connections that the receivers will use directly are stored in {@code connections}. */
-    IncomingMail(Connections connections) {
-        this.connections = connections;
-    }
-
     /** Receives messages for one receiver from a stream, until the stream ends. */
-    void receive(SocketBytes stream, Address receiver, Path file) throws IOException {
+    void receive(SocketBytes stream, Address receiver, Path file, Connections connections) throws IOException {
         Hello hello = CarrierFrames.readHello(stream);
         if (!hello.receiver().equals(receiver)) {
             throw new IOException("a stream for " + receiver + " is used for " + hello.receiver());

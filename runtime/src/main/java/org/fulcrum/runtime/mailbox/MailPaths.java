@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.linux.HostUser;
 
 /**
  * Translates the paths by which a process names the mailboxes of its user. A path may come from another node, if the
@@ -12,18 +13,21 @@ import org.fulcrum.runtime.api.ProcessKey;
  *
  * @param directory directory on this node for the mailboxes of all users
  * @param key the process
- * @param uid user id of the process
- * @param gid group id of the process
+ * @param uid user id of the process on its home node
+ * @param owner user of this node that owns the mailboxes
  */
-public record MailPaths(Path directory, ProcessKey key, int uid, int gid) {
+public record MailPaths(Path directory, ProcessKey key, int uid, HostUser owner) {
     private static final Pattern CONNECTION = Pattern.compile("[io][0-9]{1,4}|epoll");
 
     /** Returns the mailbox that a path names, or empty if the path does not name a mailbox of this user. */
     public Optional<MailboxFile> file(String path) {
         return name(path)
                 .filter(name -> Address.parse(name).isPresent())
-                .map(name ->
-                        new MailboxFile(directory.resolve(Integer.toString(uid)).resolve(name), isOwn(name), uid, gid));
+                .map(name -> new MailboxFile(
+                        directory.resolve(Integer.toString(owner.uid())).resolve(name),
+                        isOwn(name),
+                        owner.uid(),
+                        owner.gid()));
     }
 
     /**

@@ -16,14 +16,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.postal.mailbox.MailboxException;
 import org.fulcrum.postal.mailbox.MailboxMemory;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.linux.HostUser;
+import org.fulcrum.runtime.linux.HostUsers;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
@@ -31,7 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the files of the mailboxes on this node. Each user has one directory, which only this user can enter.
+ * Manages the files of the mailboxes on this node. Each user of each site has one directory, which only this user can
+ * enter.
  *
  * <p>If the owner of a mailbox runs on this node, the file has the owner's name. While the owner is still arriving or
  * is away, the file is hidden: its name has a prefix, so that no sender finds it.
@@ -52,7 +57,8 @@ public final class Mailboxes {
     private static final String DELETED_SUFFIX = " (deleted)";
 
     private final Path directory;
-    private final Connections connections = new Connections();
+    private final HostUsers users;
+    private final Map<Integer, Connections> connections = new ConcurrentHashMap<>();
     private volatile Observer observer = new Observer() {
         @Override
         public boolean opened(Path file) {
@@ -83,7 +89,8 @@ public final class Mailboxes {
      *
      * @param node name of this node
      */
-    public Mailboxes(Path runDirectory, String node) throws IOException {
+    public Mailboxes(Path runDirectory, String node, String site) throws IOException {
+        users = new HostUsers(site);
         directory = runDirectory.resolve(DIRECTORY);
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, ROOT_DIRECTORY_PERMISSIONS);
@@ -95,9 +102,14 @@ public final class Mailboxes {
         observer = next;
     }
 
-    /** Returns the direct connections that wait for processes on this node. */
-    public Connections connections() {
-        return connections;
+    /** Returns the direct connections that wait for the processes of a user of this node. */
+    public Connections connections(int uid) {
+        return connections.computeIfAbsent(uid, user -> new Connections());
+    }
+
+    /** Returns the users of this node that stand for the users of guests. */
+    public HostUsers users() {
+        return users;
     }
 
     /** Returns the directory for the mailboxes of all users. */
@@ -142,8 +154,8 @@ public final class Mailboxes {
     }
 
     /** Returns an object that translates the mailbox paths of a process. */
-    public MailPaths mailPaths(ProcessKey key, int uid, int gid) {
-        return new MailPaths(directory, key, uid, gid);
+    public MailPaths mailPaths(ProcessKey key, int homeUid, HostUser owner) {
+        return new MailPaths(directory, key, homeUid, owner);
     }
 
     private static void chown(Path file, int uid, int gid) throws IOException {

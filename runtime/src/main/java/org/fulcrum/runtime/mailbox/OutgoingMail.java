@@ -36,6 +36,7 @@ final class OutgoingMail implements AutoCloseable {
     private final MailboxQuery query;
     private final MailboxMemory mailbox;
     private final int slot;
+    private final int uid;
     private final Address receiver;
     private final Thread thread;
     private final Address sender;
@@ -50,7 +51,8 @@ final class OutgoingMail implements AutoCloseable {
         this.slot = slot;
         this.receiver = receiver;
         sender = mailbox.owner();
-        query = new MailboxQuery(sender, receiver, uid);
+        this.uid = uid;
+        query = office.query(sender, receiver, uid);
         thread = Thread.ofPlatform()
                 .daemon()
                 .name("mail " + sender + " to " + receiver)
@@ -169,7 +171,7 @@ final class OutgoingMail implements AutoCloseable {
         }
         ExpressSender next = new ExpressSender(mailbox, slot, stream, this::stopCarrier);
         express = Optional.of(next);
-        office.connections().offer(connectionName(), next);
+        office.connections(uid).offer(connectionName(), next);
         mailbox.outgoing().offerConnection(slot);
     }
 
@@ -208,7 +210,7 @@ final class OutgoingMail implements AutoCloseable {
         // The lock must be free here, because a sender that takes the connection waits for the end of the runtime's
         // stream.
         old.ifPresent(connection -> {
-            office.connections().withdraw(connectionName(), connection);
+            office.connections(uid).withdraw(connectionName(), connection);
             connection.close();
         });
         notifications.set(0);

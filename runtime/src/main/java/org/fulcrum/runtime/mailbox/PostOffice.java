@@ -11,10 +11,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.linux.HostUsers;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.slf4j.Logger;
@@ -61,8 +63,8 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
         this.mailboxes = mailboxes;
         this.server = server;
         this.locator = locator;
-        incoming = new IncomingMail(mailboxes.connections());
-        connectionServer = new ConnectionServer(nodeName, mailboxes.directory(), mailboxes.connections());
+        incoming = new IncomingMail();
+        connectionServer = new ConnectionServer(nodeName, mailboxes.directory(), mailboxes::connections);
         watch = mailboxes.directory().getFileSystem().newWatchService();
         watchDirectory(mailboxes.directory());
         mailboxes.setObserver(this);
@@ -161,9 +163,15 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
         return Files.exists(mailboxes.file(owner, uid));
     }
 
-    /** Returns the direct connections that wait for processes on this node. */
-    Connections connections() {
-        return mailboxes.connections();
+    /** Returns the direct connections that wait for the processes of a user of this node. */
+    Connections connections(int uid) {
+        return mailboxes.connections(uid);
+    }
+
+    /** Returns the question for a receiver's mailbox. {@code uid} owns the sender's mailbox on this node. */
+    MailboxQuery query(Address sender, Address receiver, int uid) {
+        HostUsers.Account account = mailboxes.users().accountOf(uid);
+        return new MailboxQuery(sender, receiver, account.site(), account.uid());
     }
 
     /** Asks a node where a mailbox is. The node may be this node. */
@@ -173,12 +181,17 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
 
     /** Returns what this node knows about the location of a mailbox. */
     public MailboxLocation answer(MailboxQuery query) {
-        Path file = mailboxes.file(query.receiver(), query.uid());
+        Optional<Integer> owner = mailboxes.users().findMailUid(new HostUsers.Account(query.site(), query.uid()));
+        if (owner.isEmpty()) {
+            return MailboxLocation.of(MailboxLocation.Code.UNKNOWN);
+        }
+        int uid = owner.get();
+        Path file = mailboxes.file(query.receiver(), uid);
         if (Files.exists(file)) {
             String token = server.issueToken(Frames.PURPOSE_MAIL, TOKEN_LIFE_MILLIS, stream -> {
                 SocketBytes bytes = new SocketBytes(stream);
                 try {
-                    incoming.receive(bytes, query.receiver(), file);
+                    incoming.receive(bytes, query.receiver(), file, connections(uid));
                 } finally {
                     bytes.release();
                 }
@@ -186,9 +199,7 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
             return MailboxLocation.here(streamAddress, server.port(), token);
         }
         if (query.receiver().home().equals(nodeName)) {
-            return mailboxes.isHidden(query.receiver(), query.uid())
-                    ? locateHidden(query)
-                    : locator.locateFromHome(query);
+            return mailboxes.isHidden(query.receiver(), uid) ? locateHidden(query) : locator.locateFromHome(query);
         }
         return MailboxLocation.of(MailboxLocation.Code.UNKNOWN);
     }

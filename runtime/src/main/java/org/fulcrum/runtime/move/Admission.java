@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.guest.AdmittedGuest;
 import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.linux.KernelFeatures;
 import org.fulcrum.runtime.platform.KernelFeature;
@@ -15,7 +16,7 @@ import org.fulcrum.runtime.platform.KernelFeature;
 /** Decides on the target node whether a process may move there. Thread-safe. */
 final class Admission {
     /** Memory that must stay free on this node after a process has arrived, in bytes. */
-    static final long SPARE_BYTES = 64L << 20;
+    static final long SPARE_BYTES = GuestBodies.SPARE_BYTES;
 
     /**
      * Lifetime of a memory promise. After 5 s, the process has either taken the promised memory or will not arrive.
@@ -61,7 +62,7 @@ final class Admission {
         List<Reason> reasons = new ArrayList<>();
         guestRefusal.map(Finding.CORDONED::blocker).ifPresent(reasons::add);
         long available = availableBytes.getAsLong() - promisedBytes();
-        if (request.bytes() + SPARE_BYTES > available) {
+        if (request.bytes() < 0 || request.bytes() > available - SPARE_BYTES) {
             reasons.add(Finding.NO_MEMORY.blocker(
                     "%s has %.0f MB free, the process needs %.0f MB, and %.0f MB must stay free"
                             .formatted(
@@ -81,7 +82,8 @@ final class Admission {
         if (reserve) {
             promises.add(new Promise(request.bytes(), System.nanoTime() + PROMISE_NANOS));
         }
-        String token = reserve ? guestBodies.expectGuest(Reservation.TOKEN_LIFE_MILLIS) : "";
+        AdmittedGuest guest = new AdmittedGuest(request.process(), request.site(), request.uid(), request.bytes());
+        String token = reserve ? guestBodies.expectGuest(guest, Reservation.TOKEN_LIFE_MILLIS) : "";
         return new Reservation.Reply(reasons, settings.streamAddress(), port.getAsInt(), token);
     }
 

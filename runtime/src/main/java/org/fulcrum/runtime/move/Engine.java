@@ -21,6 +21,7 @@ import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 
 /** Manages the processes whose home is this node, and the bodies that this node hosts. Thread-safe. */
 public interface Engine extends AutoCloseable {
@@ -139,8 +140,11 @@ public interface Engine extends AutoCloseable {
      */
     long missingFileBytes(int pid, String node);
 
-    /** Compares a file of another node with this node's file of the same path. Does not read the file. */
-    FileIdentity.Match compareFile(FileIdentity file);
+    /**
+     * Compares a file of another node with this node's file of the same path. Does not read the file. A file that the
+     * user may not read counts as different.
+     */
+    FileIdentity.Match compareFile(SiteUser user, FileIdentity file);
 
     /**
      * Closes this node to guests for the given reason, or opens the node again if {@code reason} is empty. Processes

@@ -91,7 +91,7 @@ final class Examination {
 
     /** Returns the size of the mapped files that a move adds to the memory of a process, and adds a note about them. */
     private long missingFileBytes(ManagedProcess process, String node, List<Reason> reasons) {
-        long bytes = files.missingBytes(process.pid(), node, true);
+        long bytes = files.missingBytes(process, node, true);
         if (bytes >= NOTABLE_FILE_BYTES) {
             reasons.add(Reason.note(
                     "missing-files",

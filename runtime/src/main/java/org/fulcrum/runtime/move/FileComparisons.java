@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.MissingFiles;
 import org.fulcrum.runtime.wire.Wire;
@@ -34,11 +35,13 @@ final class FileComparisons {
 
     private final FileHashes hashes;
     private final Peers peers;
+    private final String site;
     private final Set<NodeFile> knownCopies = ConcurrentHashMap.newKeySet();
 
-    private record NodeFile(String node, String stamp) {}
+    private record NodeFile(String node, SiteUser user, String stamp) {}
 
-    FileComparisons(FileHashes hashes, Peers peers) {
+    FileComparisons(FileHashes hashes, Peers peers, String site) {
+        this.site = site;
         this.hashes = hashes;
         this.peers = peers;
     }
@@ -48,16 +51,17 @@ final class FileComparisons {
      *
      * @param awaitHashes whether to ask again for up to 1 s while hashes are being computed
      */
-    long missingBytes(int pid, String node, boolean awaitHashes) {
+    long missingBytes(ManagedProcess process, String node, boolean awaitHashes) {
         List<Vma> mappings;
         try {
-            mappings = ProcFs.mappings(pid);
+            mappings = ProcFs.mappings(process.pid());
         } catch (IOException ended) {
             return 0;
         }
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         Set<String> same = new HashSet<>();
-        while (compare(node, MissingFiles.identities(mappings, hashes), same, deadline)
+        SiteUser user = new SiteUser(site, process.uid(), process.gid());
+        while (compare(node, user, MissingFiles.identities(mappings, hashes), same, deadline)
                 && awaitHashes
                 && deadline - System.nanoTime() > RETRY_NANOS) {
             LockSupport.parkNanos(RETRY_NANOS);
@@ -68,10 +72,10 @@ final class FileComparisons {
     }
 
     /** Adds the paths of the files that a node has to {@code same}. Returns true if a file is undecided. */
-    private boolean compare(String node, List<FileIdentity> files, Set<String> same, long deadline) {
+    private boolean compare(String node, SiteUser user, List<FileIdentity> files, Set<String> same, long deadline) {
         Deque<FileIdentity> unknown = new ArrayDeque<>();
         for (FileIdentity file : files) {
-            if (knownCopies.contains(new NodeFile(node, file.stamp()))) {
+            if (knownCopies.contains(new NodeFile(node, user, file.stamp()))) {
                 same.add(file.path());
             } else {
                 unknown.add(file);
@@ -80,14 +84,14 @@ final class FileComparisons {
         boolean undecided = false;
         while (!unknown.isEmpty()) {
             List<FileIdentity> question = takeQuestion(unknown);
-            List<FileIdentity.Match> answer = ask(node, question, deadline);
+            List<FileIdentity.Match> answer = ask(node, user, question, deadline);
             if (answer.size() != question.size()) {
                 return false;
             }
             for (int i = 0; i < answer.size(); i++) {
                 FileIdentity file = question.get(i);
                 if (answer.get(i) == FileIdentity.Match.SAME) {
-                    remember(new NodeFile(node, file.stamp()));
+                    remember(new NodeFile(node, user, file.stamp()));
                     same.add(file.path());
                 } else if (answer.get(i) == FileIdentity.Match.UNDECIDED) {
                     hashes.requestHash(file.path());
@@ -109,8 +113,8 @@ final class FileComparisons {
     }
 
     /** Returns the answer of a node, or an empty list if the node does not answer in time. */
-    private List<FileIdentity.Match> ask(String node, List<FileIdentity> files, long deadline) {
-        return peers.compareFiles(node, files)
+    private List<FileIdentity.Match> ask(String node, SiteUser user, List<FileIdentity> files, long deadline) {
+        return peers.compareFiles(node, user, files)
                 .exceptionally(refused -> List.of())
                 .completeOnTimeout(List.of(), deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
                 .join();

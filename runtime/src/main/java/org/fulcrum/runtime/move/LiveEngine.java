@@ -26,6 +26,7 @@ import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.KernelFeatures;
 import org.fulcrum.runtime.linux.NativePrograms;
+import org.fulcrum.runtime.linux.UserFiles;
 import org.fulcrum.runtime.linux.measure.NodeMemory;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
@@ -34,6 +35,7 @@ import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.mailbox.PostOffice;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.slf4j.Logger;
@@ -69,9 +71,9 @@ public final class LiveEngine implements Engine {
         Path vessel = NativePrograms.unpack("fulcrum-vessel", programs);
         requireFeatures(KernelFeatures.probe(settings.kernelHide(), vessel));
         server = new StreamServer(InetAddress.getByName(settings.streamAddress()), settings.streamPort(), credentials);
-        mailboxes = new Mailboxes(settings.runDirectory(), settings.nodeName());
+        mailboxes = new Mailboxes(settings.runDirectory(), settings.nodeName(), settings.site());
         hashes = new FileHashes(settings.stateDirectory());
-        fileComparisons = new FileComparisons(hashes, peers);
+        fileComparisons = new FileComparisons(hashes, peers, settings.site());
         guestBodies = new GuestBodies(server, hashes, vessel, mailboxes, this::notifyListener);
         admission = new Admission(settings, guestBodies, server::port, NodeMemory::availableBytes);
         Journal journal = new Journal(settings.runDirectory());
@@ -165,12 +167,16 @@ public final class LiveEngine implements Engine {
 
     @Override
     public long missingFileBytes(int pid, String node) {
-        return fileComparisons.missingBytes(pid, node, false);
+        try {
+            return fileComparisons.missingBytes(processes.get(pid), node, false);
+        } catch (OperatorException ended) {
+            return 0;
+        }
     }
 
     @Override
-    public FileIdentity.Match compareFile(FileIdentity file) {
-        return hashes.compare(file);
+    public FileIdentity.Match compareFile(SiteUser user, FileIdentity file) {
+        return new UserFiles(hashes, mailboxes.users().forFiles(user)).compare(file);
     }
 
     @Override

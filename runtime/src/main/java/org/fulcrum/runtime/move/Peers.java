@@ -7,6 +7,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Identity;
 
 /** Sends the requests of moves to other nodes. The control plane implements this interface. */
@@ -28,8 +29,11 @@ public interface Peers {
     /** Returns whether another node is known and belongs to the local site. */
     boolean isInLocalSite(String node);
 
-    /** Asks a node whether it has these files. The answer has one result per file, in the same order. */
-    CompletableFuture<List<FileIdentity.Match>> compareFiles(String node, List<FileIdentity> files);
+    /**
+     * Asks a node whether it has these files, and whether the user may read them there. The answer has one result per
+     * file, in the same order.
+     */
+    CompletableFuture<List<FileIdentity.Match>> compareFiles(String node, SiteUser user, List<FileIdentity> files);
 
     /** Returns the identity that the certificate of a node must have; empty if the node is unknown. */
     Optional<Identity> identityOf(String node);

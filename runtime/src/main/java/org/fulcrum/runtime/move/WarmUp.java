@@ -101,7 +101,7 @@ final class WarmUp implements AutoCloseable {
     /** A home node and its hosts in one object, with the test program that moves between them. */
     private final class Loopback implements AutoCloseable, HostLink.Events {
         private final StreamServer server = new StreamServer(InetAddress.getLoopbackAddress(), 0);
-        private final Mailboxes mailboxes = new Mailboxes(runDirectory, HOME);
+        private final Mailboxes mailboxes = new Mailboxes(runDirectory, HOME, HOME);
         private final GuestBodies guestBodies = new GuestBodies(server, hashes, vesselProgram, mailboxes, () -> {});
         private final EngineSettings settings = new EngineSettings(
                 HOME,

@@ -64,18 +64,22 @@ public final class FileSurvey {
     }
 
     private void compare(List<HomeReport> processes) {
-        List<String> nodes = inputs
+        List<NodeView> nodes = inputs
                 .otherNodes(inputs.partnerSites().attached(inputs.rows().get()))
                 .stream()
                 .filter(known -> known.ageMillis() <= inputs.parameters().get().freshMillis())
                 .map(KnownNode::node)
                 .filter(node -> node.availability() == Availability.OPEN)
                 .sorted(Comparator.comparingDouble(NodeView::loadPerCore))
-                .limit(MAX_NODES)
-                .map(NodeView::name)
                 .toList();
         for (HomeReport home : processes) {
+            // The paths of its files must not reach a site to which the process cannot move automatically.
+            boolean mayLeaveSite =
+                    home.terms().automatic() && home.terms().otherSites() && !engine.isPrivileged(home.pid());
             long missingBytes = nodes.stream()
+                    .filter(node -> mayLeaveSite || node.site().equals(inputs.site()))
+                    .limit(MAX_NODES)
+                    .map(NodeView::name)
                     .mapToLong(node -> engine.missingFileBytes(home.pid(), node))
                     .min()
                     .orElse(0);

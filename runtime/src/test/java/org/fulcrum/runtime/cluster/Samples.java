@@ -29,6 +29,7 @@ import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.NodeReading;
+import org.fulcrum.runtime.platform.SiteUser;
 
 /** One sample of each kind of message. Each field has a different value than the fields next to it. */
 final class Samples {
@@ -52,12 +53,15 @@ final class Samples {
         all.put(
                 "MailQuestion",
                 new ControlMessage.MailQuestion(
-                        30, new MailboxQuery(new Address("n2", 12, 7), new Address("n1", 4711, 99), 1000)));
+                        30, new MailboxQuery(new Address("n2", 12, 7), new Address("n1", 4711, 99), "a", 1000)));
         all.put(
                 "MailPlaced",
                 new ControlMessage.MailAnswer(
                         31, new MailboxLocation(MailboxLocation.Code.HERE, "", "10.0.0.2", 7801, "00112233")));
-        all.put("FilesQuestion", new ControlMessage.FilesQuestion(32, List.of(new FileIdentity("/a", 3, "1:2", "ab"))));
+        all.put(
+                "FilesQuestion",
+                new ControlMessage.FilesQuestion(
+                        32, new SiteUser("a", 1000, 100), List.of(new FileIdentity("/a", 3, "1:2", "ab"))));
         all.put("FilesAnswer", new ControlMessage.FilesAnswer(33, List.of(FileIdentity.Match.values())));
         all.put(
                 "JobQuestion",

@@ -50,6 +50,10 @@ class FileHashesTest {
         return identity(file);
     }
 
+    private Match compare(FileIdentity other) {
+        return hashes.compare(other, other.path());
+    }
+
     @Test
     void smallFilesAreEqualIfContentsAreEqual() throws IOException {
         Files.setLastModifiedTime(fileB, MODIFIED);
@@ -62,21 +66,21 @@ class FileHashesTest {
     @Test
     void sharedFileNeedsNoHash() {
         assertEquals("", identity(fileA).hash());
-        assertEquals(Match.SAME, hashes.compare(identity(fileA)));
+        assertEquals(Match.SAME, compare(identity(fileA)));
     }
 
     @Test
     void comparisonDoesNotWaitForTheHashThatItRequests() {
         FileIdentity remote = new FileIdentity(fileA.toString(), 3, "another disk", HASH_OF_ABC);
-        assertEquals(Match.UNDECIDED, hashes.compare(remote));
-        Await.until("the files are equal", () -> hashes.compare(remote) == Match.SAME);
+        assertEquals(Match.UNDECIDED, compare(remote));
+        Await.until("the files are equal", () -> compare(remote) == Match.SAME);
     }
 
     @Test
     void missingFileAndOtherSizeNeedNoHash() {
-        assertEquals(Match.DIFFERENT, hashes.compare(new FileIdentity(fileA.toString(), 4, "", "")));
-        assertEquals(Match.DIFFERENT, hashes.compare(new FileIdentity(fileA + "-missing", 3, "", "")));
-        assertEquals(Match.DIFFERENT, hashes.compare(new FileIdentity("", 0, "", "")));
+        assertEquals(Match.DIFFERENT, compare(new FileIdentity(fileA.toString(), 4, "", "")));
+        assertEquals(Match.DIFFERENT, compare(new FileIdentity(fileA + "-missing", 3, "", "")));
+        assertEquals(Match.DIFFERENT, compare(new FileIdentity("", 0, "", "")));
     }
 
     @Test
@@ -112,6 +116,6 @@ class FileHashesTest {
                         .start()
                         .waitFor());
         FileIdentity remote = new FileIdentity(state + "/gr\303\266\377", 3, "", HASH_OF_ABC);
-        Await.until("the files are equal", () -> hashes.compare(remote) == Match.SAME);
+        Await.until("the files are equal", () -> compare(remote) == Match.SAME);
     }
 }

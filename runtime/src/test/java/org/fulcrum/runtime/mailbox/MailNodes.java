@@ -34,7 +34,7 @@ final class MailNodes implements AutoCloseable {
 
         private Node(String name) throws IOException {
             this.name = name;
-            mailboxes = new Mailboxes(directory.resolve(name), name);
+            mailboxes = new Mailboxes(directory.resolve(name), name, "a");
             Path unusedDirectory = mailboxes.userDirectory(USER, USER);
             office = new PostOffice(name, "127.0.0.1", mailboxes, server, this);
         }

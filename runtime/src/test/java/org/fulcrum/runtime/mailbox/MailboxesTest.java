@@ -16,6 +16,7 @@ import org.fulcrum.postal.mailbox.MailboxMemory;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.linux.HostUser;
 import org.fulcrum.runtime.linux.Kernel;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -35,7 +36,7 @@ class MailboxesTest {
 
     MailboxesTest(@TempDir Path run) throws IOException {
         this.run = run;
-        mailboxes = new Mailboxes(run, "n1");
+        mailboxes = new Mailboxes(run, "n1", "a");
         userDirectory = mailboxes.userDirectory(USER, USER);
     }
 
@@ -144,7 +145,7 @@ class MailboxesTest {
         MailFixture.createFile(userDirectory.resolve("n1:" + self + ":1"), new Address("n1", self, 1));
         MailFixture.createFile(userDirectory.resolve(OWNER.fileName()), OWNER);
         MailFixture.createFile(userDirectory.resolve("+n3:5:6"), new Address("n3", 5, 6));
-        assertEquals(userDirectory, new Mailboxes(run, "n1").userDirectory(USER, USER));
+        assertEquals(userDirectory, new Mailboxes(run, "n1", "a").userDirectory(USER, USER));
         assertEquals(List.of(here.fileName()), fileNames());
     }
 
@@ -152,7 +153,7 @@ class MailboxesTest {
     void bodyCanOpenOnlyMailboxesOfItsUser() throws Exception {
         Path file = userDirectory.resolve(OWNER.fileName());
         MailFixture.createFile(file, OWNER);
-        MailPaths paths = mailboxes.mailPaths(KEY, USER, USER);
+        MailPaths paths = mailboxes.mailPaths(KEY, USER, new HostUser(USER, USER));
         MailboxFile found = paths.file("/run/fulcrum/dicom/65534/n2:4711:99").orElseThrow();
         assertEquals(file, found.path());
         long fd = found.open(2);
@@ -178,7 +179,7 @@ class MailboxesTest {
 
     @Test
     void bodyCanNameOnlyItsOwnConnections() {
-        MailPaths paths = mailboxes.mailPaths(KEY, USER, USER);
+        MailPaths paths = mailboxes.mailPaths(KEY, USER, new HostUser(USER, USER));
         for (String name : List.of("n2:4711:99.i0", "n2:4711:99.o383", "n2:4711:99.epoll")) {
             assertEquals(Optional.of(name), paths.connection("/run/fulcrum/dicom/65534/" + name));
         }

@@ -35,7 +35,7 @@ class AdmissionTest {
     AdmissionTest(@TempDir Path run) throws IOException {
         server = new StreamServer(InetAddress.getLoopbackAddress(), 0);
         GuestBodies host = new GuestBodies(
-                server, new FileHashes(run), Path.of("/nonexistent"), new Mailboxes(run, "n2"), () -> {});
+                server, new FileHashes(run), Path.of("/nonexistent"), new Mailboxes(run, "n2", "a"), () -> {});
         EngineSettings settings = new EngineSettings(
                 "n2",
                 "a",

@@ -51,7 +51,7 @@ class TermsTest {
     }
 
     private ManagedProcesses processes(Journal journal) throws IOException {
-        return new ManagedProcesses("n1", journal, new Mailboxes(directory, "n1"), () -> {}, offspring::add);
+        return new ManagedProcesses("n1", journal, new Mailboxes(directory, "n1", "a"), () -> {}, offspring::add);
     }
 
     private static ProcessTerms termsOf(ManagedProcesses in, int pid) throws OperatorException {

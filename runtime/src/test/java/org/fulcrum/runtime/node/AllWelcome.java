@@ -9,6 +9,7 @@ import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Identity;
 
 /** Peers for tests: each node accepts all processes, and no node knows a mailbox. */
@@ -29,7 +30,8 @@ public record AllWelcome() implements Peers {
     }
 
     @Override
-    public CompletableFuture<List<FileIdentity.Match>> compareFiles(String node, List<FileIdentity> files) {
+    public CompletableFuture<List<FileIdentity.Match>> compareFiles(
+            String node, SiteUser user, List<FileIdentity> files) {
         return CompletableFuture.completedFuture(Collections.nCopies(files.size(), FileIdentity.Match.SAME));
     }
 

@@ -28,6 +28,7 @@ import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 
 /** An engine for tests. It stores processes and sends requests to its peers like a real engine, but moves nothing. */
 public final class ScriptedEngine implements Engine {
@@ -223,7 +224,7 @@ public final class ScriptedEngine implements Engine {
     }
 
     @Override
-    public FileIdentity.Match compareFile(FileIdentity file) {
+    public FileIdentity.Match compareFile(SiteUser user, FileIdentity file) {
         return FileIdentity.Match.SAME;
     }
 

@@ -16,6 +16,9 @@ import java.util.Optional;
  * @param memory the same for the v1 memory controller
  */
 public record CgroupDirectories(List<Path> unified, List<Path> cpu, List<Path> memory) {
+    /** Name of the v2 group for the node's own processes. Its parent is the group of the node, with the guests. */
+    public static final String OWN_PROCESSES = "fulcrum-node";
+
     private static final int MOUNT_ROOT = 3;
     private static final int MOUNT_POINT = 4;
 
@@ -26,7 +29,8 @@ public record CgroupDirectories(List<Path> unified, List<Path> cpu, List<Path> m
                 directoriesOf(cgroups, mounts, "memory"));
     }
 
-    private static List<Path> directoriesOf(String cgroups, String mounts, String controller) {
+    /** Returns the directories of a v1 controller, or of v2 for an empty name, from the own group up to the root. */
+    public static List<Path> directoriesOf(String cgroups, String mounts, String controller) {
         Optional<String> group = groupOf(cgroups, controller);
         Optional<String[]> mount = mountOf(mounts, controller);
         if (group.isEmpty() || mount.isEmpty()) {
@@ -85,7 +89,9 @@ public record CgroupDirectories(List<Path> unified, List<Path> cpu, List<Path> m
     private static List<Path> withParents(Path point, Path group) {
         List<Path> directories = new ArrayList<>();
         for (Path at = point.resolve(group).normalize(); at != null && at.startsWith(point); at = at.getParent()) {
-            directories.add(at);
+            if (!at.endsWith(OWN_PROCESSES)) {
+                directories.add(at);
+            }
         }
         return List.copyOf(directories);
     }

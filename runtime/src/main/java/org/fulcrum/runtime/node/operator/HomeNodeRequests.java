@@ -31,6 +31,7 @@ import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
 import org.fulcrum.runtime.scheduling.NodeDrain;
@@ -147,8 +148,8 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     }
 
     @Override
-    public List<FileIdentity.Match> compareFiles(List<FileIdentity> files) {
-        return files.stream().map(engine::compareFile).toList();
+    public List<FileIdentity.Match> compareFiles(SiteUser user, List<FileIdentity> files) {
+        return files.stream().map(file -> engine.compareFile(user, file)).toList();
     }
 
     @Override
@@ -168,11 +169,13 @@ public final class HomeNodeRequests implements PeerRequestHandler {
 
     @Override
     public boolean mayAskForMailbox(String site, MailboxQuery query) {
-        return belongsTo(site, query.receiver().home())
-                || clusterState
-                        .homeReport(query.sender().home(), query.sender().pid())
-                        .filter(sender -> sender.uid() == query.uid() && belongsTo(site, sender.node()))
-                        .isPresent();
+        return query.site().equals(site) && belongsTo(site, query.receiver().home())
+                || belongsTo(query.site(), query.sender().home())
+                        && clusterState
+                                .homeReport(
+                                        query.sender().home(), query.sender().pid())
+                                .filter(sender -> sender.uid() == query.uid() && belongsTo(site, sender.node()))
+                                .isPresent();
     }
 
     private boolean belongsTo(String site, String node) {

@@ -1,0 +1,104 @@
+package org.fulcrum.runtime.guest;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.fulcrum.runtime.linux.KernelFiles;
+import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.measure.CgroupDirectories;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the control groups of guests, with cgroup v1 or v2. The groups are children of the node's group, so that
+ * limits and figures of the node include its guests. Thread-safe.
+ */
+final class GuestGroups {
+    private static final Logger LOG = LoggerFactory.getLogger(GuestGroups.class);
+    private static final AtomicLong NUMBERS = new AtomicLong();
+    private static final String RUNTIME_PID =
+            Long.toString(ProcessHandle.current().pid());
+
+    private final Set<Path> parents = new LinkedHashSet<>();
+
+    /** Start of the groups' names. Contains the PID namespace, because the nodes of a lab share their parent group. */
+    private String prefix = "";
+
+    /** Finds the node's groups, and removes the groups of runtimes that were killed. Logs limits that cannot be set. */
+    GuestGroups() {
+        for (String controller : List.of("memory", "pids")) {
+            try {
+                prefix = "fulcrum-guest-" + Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino") + "-";
+                Path parent = parentFor(controller);
+                removeLeftovers(parent);
+                parents.add(parent);
+            } catch (IOException e) {
+                LOG.warn("guests will run without a {} limit: {}; see docs/isolation.md", controller, e.getMessage());
+            }
+        }
+    }
+
+    private static Path parentFor(String controller) throws IOException {
+        String cgroups = KernelFiles.read(Path.of("/proc/self/cgroup"));
+        String mounts = KernelFiles.read(Path.of("/proc/self/mountinfo"));
+        List<Path> version1 = CgroupDirectories.directoriesOf(cgroups, mounts, controller);
+        List<Path> groups = version1.isEmpty() ? CgroupDirectories.directoriesOf(cgroups, mounts, "") : version1;
+        if (groups.isEmpty() || !Files.isWritable(groups.getFirst())) {
+            throw new IOException("the node has no writable control group");
+        }
+        if (version1.isEmpty()) {
+            enableForChildren(groups.getFirst(), controller);
+        }
+        return groups.getFirst();
+    }
+
+    /** With cgroup v2, only the root group may have both processes and children with limits (cgroups(7)). */
+    private static void enableForChildren(Path group, String controller) throws IOException {
+        if (!KernelFiles.read(group.resolve("cgroup.controllers")).contains(controller)) {
+            throw new IOException("the control group " + group + " lacks this controller");
+        }
+        boolean isRoot = !Files.exists(group.resolve("cgroup.type"));
+        List<String> members = Files.readAllLines(group.resolve("cgroup.procs"));
+        if (!isRoot && !members.isEmpty()) {
+            if (!members.contains(RUNTIME_PID) || !members.stream().allMatch(GuestGroups::belongsToRuntime)) {
+                throw new IOException("the node shares the control group " + group + " with other processes");
+            }
+            Path own = Files.createDirectories(group.resolve(CgroupDirectories.OWN_PROCESSES));
+            for (String pid : members) {
+                Files.writeString(own.resolve("cgroup.procs"), pid);
+            }
+        }
+        Files.writeString(group.resolve("cgroup.subtree_control"), "+" + controller);
+    }
+
+    private static boolean belongsToRuntime(String pid) {
+        return pid.equals(RUNTIME_PID)
+                || ProcFs.status(Integer.parseInt(pid), "PPid").equals(Optional.of(RUNTIME_PID));
+    }
+
+    private void removeLeftovers(Path parent) throws IOException {
+        try (DirectoryStream<Path> groups = Files.newDirectoryStream(parent, prefix + "*")) {
+            for (Path group : groups) {
+                String runtimePid = String.valueOf(group.getFileName())
+                        .substring(prefix.length())
+                        .split("-")[0];
+                if (!Files.exists(Path.of("/proc", runtimePid))) {
+                    GuestGroup.remove(group);
+                }
+            }
+        }
+    }
+
+    /** Creates the group of a guest that was admitted with this much memory, in bytes. */
+    GuestGroup create(long admittedBytes) throws IOException {
+        String name = prefix + RUNTIME_PID + "-" + NUMBERS.incrementAndGet();
+        return GuestGroup.create(
+                parents.stream().map(parent -> parent.resolve(name)).toList(), admittedBytes);
+    }
+}
