@@ -13,7 +13,7 @@
 #define MAGIC 0x4C46
 #define VERSION 1
 #define PURPOSE_JOB 5
-#define TOKEN_BYTES 32
+#define NUMBER_BYTES 32
 #define SETUP_SECONDS 20
 #define PROBE_SECONDS 15
 #define MAX_PROBES 19
@@ -60,40 +60,16 @@ void channel_wait_without_timeout(void)
 	set_timeout(0);
 }
 
-bool channel_connect(const char *host, const char *port, const char *token)
-{
-	struct addrinfo hints = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
-	struct addrinfo *address;
-	struct __attribute__((packed)) {
-		uint32_t token_bytes;
-		char token[TOKEN_BYTES];
-		uint8_t purpose;
-	} request = {.token_bytes = TOKEN_BYTES, .purpose = PURPOSE_JOB};
-	bool connected;
-
-	if (strlen(token) != TOKEN_BYTES || getaddrinfo(host, port, &hints, &address) != 0) {
-		errno = EPROTO;
-		return false;
-	}
-	channel_adopt(socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
-	connected = connect(peer, address->ai_addr, address->ai_addrlen) == 0;
-	if (!connected && errno == EINPROGRESS)
-		errno = ETIMEDOUT;
-	freeaddrinfo(address);
-	memcpy(request.token, token, TOKEN_BYTES);
-	return connected && channel_send(FRAME_OPEN, 0, &request, sizeof(request)) && channel_expect(FRAME_OPENED) == 0;
-}
-
 void channel_close(void)
 {
 	close(peer);
 	peer = -1;
 }
 
-static bool send_all(const char *bytes, size_t length, int flags)
+static bool send_all(const void *bytes, size_t length)
 {
 	while (length > 0) {
-		ssize_t sent = send(peer, bytes, length, flags | MSG_NOSIGNAL);
+		ssize_t sent = send(peer, bytes, length, MSG_NOSIGNAL);
 
 		if (sent < 0 && errno == EINTR)
 			continue;
@@ -105,19 +81,7 @@ static bool send_all(const char *bytes, size_t length, int flags)
 	return true;
 }
 
-bool channel_send(enum frame_type type, int64_t number, const void *payload, size_t length)
-{
-	struct header header = {MAGIC, VERSION, (uint8_t)type, (uint32_t)length, number};
-	bool sent;
-
-	pthread_mutex_lock(&send_lock);
-	sent = send_all((const char *)&header, sizeof(header), length > 0 ? MSG_MORE : 0) &&
-	    send_all(payload, length, 0);
-	pthread_mutex_unlock(&send_lock);
-	return sent;
-}
-
-static bool receive_all(char *bytes, size_t length)
+static bool receive_all(void *bytes, size_t length)
 {
 	while (length > 0) {
 		ssize_t got = recv(peer, bytes, length, 0);
@@ -137,12 +101,69 @@ static bool receive_all(char *bytes, size_t length)
 	return true;
 }
 
+static const struct transport transport = {send_all, receive_all};
+
+/* Shows the number of the ticket to the runtime, which then passes the connection to a fulcrum-job. */
+static bool open_stream(const char *number)
+{
+	struct __attribute__((packed)) {
+		struct header header;
+		uint32_t number_bytes;
+		char number[NUMBER_BYTES];
+		uint8_t purpose;
+		uint8_t may_end_tls;
+	} request = {.number_bytes = NUMBER_BYTES, .purpose = PURPOSE_JOB};
+	struct header answer;
+	uint8_t ends_tls;
+
+	request.header = (struct header){MAGIC, VERSION, FRAME_OPEN, sizeof(request) - sizeof(struct header), 0};
+	memcpy(request.number, number, NUMBER_BYTES);
+	if (!send_all(&request, sizeof(request)) || !receive_all(&answer, sizeof(answer)))
+		return false;
+	errno = EPROTO;
+	return answer.type == FRAME_OPENED && receive_all(&ends_tls, sizeof(ends_tls));
+}
+
+bool channel_connect(const char *host, const char *port, const char *token)
+{
+	struct addrinfo hints = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
+	struct addrinfo *address;
+	bool connected;
+
+	if (strlen(token) != NUMBER_BYTES + TLS_KEY_BYTES || getaddrinfo(host, port, &hints, &address) != 0) {
+		errno = EPROTO;
+		return false;
+	}
+	channel_adopt(socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+	connected = connect(peer, address->ai_addr, address->ai_addrlen) == 0;
+	if (!connected && errno == EINPROGRESS)
+		errno = ETIMEDOUT;
+	freeaddrinfo(address);
+	return connected && open_stream(token) && tls_start(transport, token + NUMBER_BYTES, true);
+}
+
+bool channel_accept(const char key[TLS_KEY_BYTES])
+{
+	return tls_start(transport, key, false);
+}
+
+bool channel_send(enum frame_type type, int64_t number, const void *payload, size_t length)
+{
+	struct header header = {MAGIC, VERSION, (uint8_t)type, (uint32_t)length, number};
+	bool sent;
+
+	pthread_mutex_lock(&send_lock);
+	sent = tls_send(&header, sizeof(header), payload, length);
+	pthread_mutex_unlock(&send_lock);
+	return sent;
+}
+
 const struct frame *channel_receive(void)
 {
 	static struct frame frame;
 	struct header header;
 
-	if (!receive_all((char *)&header, sizeof(header)))
+	if (!tls_receive(&header, sizeof(header)))
 		return NULL;
 	if (header.magic != MAGIC || header.version != VERSION || header.length > MAX_PAYLOAD_BYTES) {
 		errno = EPROTO;
@@ -152,7 +173,7 @@ const struct frame *channel_receive(void)
 	frame.number = header.sequence;
 	frame.length = header.length;
 	frame.payload[frame.length] = '\0';
-	return receive_all(frame.payload, frame.length) ? &frame : NULL;
+	return tls_receive(frame.payload, frame.length) ? &frame : NULL;
 }
 
 int64_t channel_expect(enum frame_type type)

@@ -9,6 +9,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "tls.h"
+
 /* Max size of a payload. This is the kernel's limit for one argument or variable (MAX_ARG_STRLEN). */
 #define MAX_PAYLOAD_BYTES (128 * 1024)
 
@@ -62,11 +64,14 @@ struct frame {
 	char payload[MAX_PAYLOAD_BYTES + 1]; /* followed by a zero byte */
 };
 
-/* Connects to the stream port of a node. Each later step times out after 20 s. Returns false with errno. */
+/* Connects to a stream port and starts TLS. Each later step times out after 20 s. Returns false with errno. */
 bool channel_connect(const char *host, const char *port, const char *token);
 
 /* Uses a connected socket. Each later step times out after 20 s. */
 void channel_adopt(int socket);
+
+/* Starts TLS with the caller of channel_connect. Returns false with errno. */
+bool channel_accept(const char key[TLS_KEY_BYTES]);
 
 /* Ends the timeout. From now on, only a peer that does not answer the kernel's probes for 300 s counts as gone. */
 void channel_wait_without_timeout(void);

@@ -6,6 +6,7 @@
  * FD is the runtime's descriptor of the connection. fulcrum-job copies it, becomes the owner (owner.h) and prints a
  * line. From then on it does not need the runtime, so the job survives a restart. It reads the first frame only as the
  * owner. Its child executes LAUNCHER, this node's fulcrum-run, which registers at SOCKET and becomes the program.
+ * The standard input contains the key of the connection.
  */
 #define _GNU_SOURCE
 #include <err.h>
@@ -240,9 +241,10 @@ static void run_job(int launcher, const char *socket)
 int main(int argc, char **argv)
 {
 	int runtime, connection, launcher;
+	char key[TLS_KEY_BYTES];
 	sigset_t all;
 
-	if (argc <= OWNER)
+	if (argc <= OWNER || read(STDIN_FILENO, key, sizeof(key)) != sizeof(key))
 		errx(EX_USAGE, "only the runtime starts this program; use `fulcrum run --home best`");
 	setsid();
 	sigfillset(&all);
@@ -256,6 +258,8 @@ int main(int argc, char **argv)
 	channel_adopt(connection);
 	owner_become(argc - OWNER, argv + OWNER);
 	(void)!write(STDOUT_FILENO, "\n", 1);
+	if (!channel_accept(key))
+		err(EX_NOPERM, "refused a job, because the TLS handshake with its caller has failed");
 	append(&arguments, "fulcrum-run");
 	if (await_start())
 		run_job(launcher, argv[SOCKET]);

@@ -13,16 +13,17 @@ PROGRAMS := fulcrum-run fulcrum-mpirun fulcrum-vessel fulcrum-idler
 all: $(PROGRAMS:%=$(OUT)/%) $(OUT)/fulcrum-job $(OUT)/parasite.bin
 
 $(OUT)/%: %.c Makefile | $(OUT)
-	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
+	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
 
 # fulcrum-run sends requests to the node with the same code as libfulcrum.
 $(OUT)/fulcrum-run: ../self/conversation.c ../self/conversation.h
 
 # fulcrum-run and fulcrum-job are the two ends of a job with another home node.
-JOB := $(addprefix ../job/,channel.c relay.c shared_files.c) $(wildcard ../job/*.h)
+JOB := $(addprefix ../job/,channel.c relay.c shared_files.c tls.c) $(wildcard ../job/*.h)
+$(OUT)/fulcrum-run $(OUT)/fulcrum-job: LDLIBS += -lssl -lcrypto
 $(OUT)/fulcrum-run: ../job/remote_start.c ../job/streams.c $(JOB)
 $(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) Makefile | $(OUT)
-	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
+	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
 
 # The parasite is copied into other processes. It has no libc and no data. parasite.lds defines the addresses of its
 # functions.

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
@@ -26,6 +27,7 @@ public final class Bench {
     private final Path results = Path.of(System.getProperty("fulcrum.test.repository", "."), RESULTS);
     private final List<Measurement> measurements = new ArrayList<>();
     private final List<Measurement> separateMeasurements = new ArrayList<>();
+    private final List<String> configs = new ArrayList<>();
     private boolean quick;
     private boolean json;
 
@@ -48,6 +50,8 @@ public final class Bench {
         switch (argument) {
             case "--quick" -> quick = true;
             case "--json" -> json = true;
+            case "--protect-all" -> configs.addAll(List.of("n1: stream.protection=all", "n2: stream.protection=all"));
+            case "--security-off" -> configs.addAll(List.of("n1: security=off", "n2: security=off"));
             case "--only" -> {}
             case "-h", "--help" -> {
                 System.out.print(help());
@@ -67,7 +71,7 @@ public final class Bench {
         StringBuilder names = new StringBuilder();
         ALL.forEach(n -> names.append("  %-13s %s%n".formatted(n.name(), n.description())));
         return """
-            usage: ./fulcrum bench [--quick] [--json] [[--only] NAME…]
+            usage: ./fulcrum bench [--quick] [--json] [--protect-all | --security-off] [[--only] NAME…]
 
             Measures Fulcrum on this machine, in a separate lab of two nodes. Most values are compared with a baseline,
             which is measured in the same run and between the same nodes. Prints a table and writes the results to
@@ -77,6 +81,8 @@ public final class Bench {
               --only NAME   run only this bench; can be repeated, and the word --only can be omitted
               --quick       use fewer repetitions, and do not write the results to files
               --json        print JSON instead of the table
+              --protect-all, --security-off
+                            give the two nodes stream.protection=all or security=off; do not write the results to files
 
             Names, in the order in which they run:
             %s
@@ -84,9 +90,13 @@ public final class Bench {
             """.formatted(names);
     }
 
+    private boolean writesResults() {
+        return !quick && configs.isEmpty();
+    }
+
     private int run() throws IOException, InterruptedException {
         boolean complete = true;
-        try (Lab lab = Lab.up(LAB, 2)) {
+        try (Lab lab = Lab.up(LAB, 2, Map.of(), configs)) {
             Probe.install(lab);
             Benches benches = new Benches(lab, quick ? Effort.QUICK : Effort.FULL);
             for (Benches.NamedBench named : ALL) {
@@ -95,7 +105,7 @@ public final class Bench {
                 }
             }
         }
-        if (complete && selected.isEmpty() && !quick) {
+        if (complete && selected.isEmpty() && writesResults()) {
             Results.write(results, "latest", measurements);
         }
         measurements.addAll(separateMeasurements);
@@ -112,7 +122,7 @@ public final class Bench {
                 return true;
             }
             separateMeasurements.addAll(rows);
-            if (!quick) {
+            if (writesResults()) {
                 Results.write(results, named.name(), rows);
             }
             return true;

@@ -1,6 +1,7 @@
 package org.fulcrum.lab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
@@ -99,6 +100,35 @@ class BestHomeTest {
         assertEquals("1\n2\n3", output("$RUN sh -c 'echo 1; echo 2 >&2; echo 3' 2>&1 <&-"));
         assertEquals("y\n141", output("$RUN yes | head -n 1; echo ${PIPESTATUS[0]}"));
         assertEquals("late", output("$RUN sh -c '(sleep 0.3; echo late) &'"));
+    }
+
+    @Test
+    void environmentAndOutputAreEncrypted() throws Exception {
+        String script = "WORD=CONFIDENTIAL $RUN sh -c 'hostname; yes $WORD | head -n 100000' | uniq";
+        String packets = BridgeCapture.during(lab, () -> assertEquals("n2\nCONFIDENTIAL", output(script)));
+        assertTrue(packets.length() > 1_000_000, "the output has not crossed the bridge");
+        assertFalse(packets.contains("CONFIDENTIAL"));
+    }
+
+    /** The number of a ticket is visible in the network. A proxy of the local socket replaces the rest, the key. */
+    @Test
+    void ticketWithoutItsKeyStartsNoJob() throws IOException {
+        Files.writeString(shared.resolve("wrong-key.py"), """
+                import os, re, socket, subprocess, sys
+                proxy, node = socket.socket(socket.AF_UNIX), socket.socket(socket.AF_UNIX)
+                proxy.bind('/tmp/proxy.sock')
+                proxy.listen()
+                job = subprocess.Popen(sys.argv[1:], env=dict(os.environ, FULCRUM_SOCKET='/tmp/proxy.sock'))
+                caller = proxy.accept()[0]
+                proxy.close()
+                node.connect('/run/fulcrum/fulcrum.sock')
+                node.sendall(re.sub(b'"pid":[0-9]+', b'"pid":%d' % os.getpid(), caller.makefile('rb').readline()))
+                caller.sendall(re.sub(b'[0-9a-f]{32}"', b'0' * 32 + b'"', node.makefile('rb').readline()))
+                job.wait()
+                """);
+        Lab.CommandResult result = lab.exec("n1", command("python3 wrong-key.py $RUN hostname"));
+        assertTrue(result.errors().contains("n2 has not taken the job: Key was rejected"), result.errors());
+        assertEquals("", result.text());
     }
 
     @Test

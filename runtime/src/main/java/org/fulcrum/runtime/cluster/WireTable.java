@@ -10,6 +10,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.security.Identity;
 
 /**
  * Assigns each type of message its number on the wire. A type never changes its number, and a number is never used for
@@ -60,10 +61,17 @@ final class WireTable {
                     mailAddress(out, m.query().receiver());
                     WireFields.text(out, m.query().site());
                     out.writeInt(m.query().uid());
+                    WireFields.text(out, m.query().senderNode().site());
+                    WireFields.text(out, m.query().senderNode().name());
                 },
                 in -> new ControlMessage.MailQuestion(
                         in.readLong(),
-                        new MailboxQuery(mailAddress(in), mailAddress(in), WireFields.text(in), in.readInt())));
+                        new MailboxQuery(
+                                mailAddress(in),
+                                mailAddress(in),
+                                WireFields.text(in),
+                                in.readInt(),
+                                Identity.node(WireFields.text(in), WireFields.text(in)))));
     }
 
     private static void mailAddress(Output out, Address address) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.linux.Body;
@@ -25,6 +26,7 @@ final class BodyCapture {
 
     private final GuestBodies host;
     private final HostedBody residency;
+    private final AtomicReference<@Nullable FrameStream> pages = new AtomicReference<>();
     private volatile Wire.@Nullable CapturedProcess lastCapture;
     private volatile boolean stopped;
     private volatile boolean capturedSinceStop;
@@ -80,14 +82,31 @@ final class BodyCapture {
         command.answer(Frames.IMAGE, Wire.capturedProcess(capture));
     }
 
-    /** Sends the captured memory pages to the target node. */
-    void sendPages(CommandQueue.HomeCommand command, Body body, String peer, int port, String token)
-            throws IOException {
-        Wire.CapturedProcess capture = lastCapture;
-        if (capture == null) {
-            throw new IOException("the process has not been captured yet");
+    /** Opens the connection for {@link #sendPages}. */
+    void connectPages(CommandQueue.HomeCommand command, String peer, int port, String token) throws IOException {
+        closePages();
+        pages.set(host.openPages(peer, port, token));
+        if (residency.state() == HostedBody.State.ENDED) {
+            closePages();
         }
-        try (FrameStream target = host.openPages(peer, port, token)) {
+        command.answer(Frames.PAGES_CONNECTED, new byte[0]);
+    }
+
+    /** Closes the connection for the pages, if it is open and unused. */
+    void closePages() {
+        FrameStream open = pages.getAndSet(null);
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    /** Sends the captured memory pages to the target node. */
+    void sendPages(CommandQueue.HomeCommand command, Body body) throws IOException {
+        Wire.CapturedProcess capture = lastCapture;
+        try (FrameStream target = pages.getAndSet(null)) {
+            if (capture == null || target == null) {
+                throw new IOException("the process is not captured, or the target node is not connected");
+            }
             body.send(target.socket(), capture.pageRuns(), done -> {});
         }
         command.answer(Frames.PAGES_SENT, new byte[0]);
@@ -99,6 +118,7 @@ final class BodyCapture {
      * @param stops number of stop commands that the body had received when this command arrived
      */
     synchronized void thaw(CommandQueue.HomeCommand command, Body body, Session session, int stops) throws IOException {
+        closePages();
         Wire.CapturedProcess capture = lastCapture;
         residency.thaw(stops); // must precede the resume: the threads may make calls immediately
         if (stopped) {

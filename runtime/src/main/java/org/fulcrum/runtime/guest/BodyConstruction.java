@@ -110,7 +110,7 @@ final class BodyConstruction {
         command.answer(
                 Frames.PREPARED,
                 Wire.writer()
-                        .putString(host.expectPages(pagesStream::complete))
+                        .putString(host.expectPages(p.source(), pagesStream::complete))
                         .putString(reattachToken)
                         .putBytes(Wire.texts(missing))
                         .payload());

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.Vma;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.MissingFiles;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -48,12 +49,13 @@ public final class GuestBodies implements AutoCloseable {
     }
 
     /**
-     * Returns a token with which one process can arrive on this node.
+     * Returns a token with which one process can arrive on this node. Only its home node can use the token.
      *
      * @param lifeMillis lifetime of the token in milliseconds
      */
     public String expectGuest(AdmittedGuest admitted, long lifeMillis) {
-        return server.issueToken(Frames.PURPOSE_HOST, lifeMillis, stream -> admit(admitted, stream));
+        Identity home = Identity.node(admitted.site(), admitted.key().home());
+        return server.issueToken(Frames.PURPOSE_HOST, home, lifeMillis, stream -> admit(admitted, stream));
     }
 
     private void admit(AdmittedGuest admitted, FrameStream stream) {
@@ -104,12 +106,12 @@ public final class GuestBodies implements AutoCloseable {
         return hashes;
     }
 
-    String expectPages(Consumer<FrameStream> acceptor) {
-        return server.issueToken(Frames.PURPOSE_PAGES, PAGES_TOKEN_LIFE_MILLIS, acceptor::accept);
+    String expectPages(Identity source, Consumer<FrameStream> acceptor) {
+        return server.issueToken(Frames.PURPOSE_PAGES, source, PAGES_TOKEN_LIFE_MILLIS, acceptor::accept);
     }
 
-    String expectReattachment(StreamServer.Acceptor acceptor) {
-        return server.issueReusableToken(Frames.PURPOSE_REATTACH, acceptor);
+    String expectReattachment(FrameStream fromHome, StreamServer.Acceptor acceptor) {
+        return server.issueReattachToken(server.holderAt(fromHome), acceptor);
     }
 
     void forgetReattachment(String token) {
@@ -117,7 +119,7 @@ public final class GuestBodies implements AutoCloseable {
     }
 
     FrameStream openPages(String host, int port, String token) throws IOException {
-        return StreamServer.open(host, port, token, Frames.PURPOSE_PAGES);
+        return server.client().open(host, port, token, Frames.PURPOSE_PAGES);
     }
 
     Map<Vma, Long> wholeMappings(List<Vma> mappings, List<String> missing) {

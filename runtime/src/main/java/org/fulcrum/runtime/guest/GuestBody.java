@@ -10,6 +10,7 @@ import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Notifications;
 import org.fulcrum.runtime.linux.ResourceLimits;
 import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,13 +93,16 @@ public final class GuestBody {
                             "capture", command, () -> capture.stopAndCapture(command, body(), session(), missing));
                 }
             }
-            case Frames.SEND_PAGES -> {
+            case Frames.CONNECT_PAGES -> {
                 FrameReader r = stream.reader();
                 String peer = r.string(256);
                 int port = r.int32();
-                String token = r.string(64);
-                commands.enqueue("page transfer", command, () -> capture.sendPages(command, body(), peer, port, token));
+                String token = r.string(StreamServer.MAX_TOKEN_BYTES);
+                commands.enqueue(
+                        "connection for the memory", command, () -> capture.connectPages(command, peer, port, token));
             }
+            case Frames.SEND_PAGES ->
+                commands.enqueue("page transfer", command, () -> capture.sendPages(command, body()));
             case Frames.THAW -> {
                 session().emptyPolls().clear(); // the home node may have stopped watching these polls
                 int stops = residency.stopCount();
@@ -243,6 +247,7 @@ public final class GuestBody {
             s.closeReceivers();
         }
         construction.closePages();
+        capture.closePages();
         host.removeGuest(this);
     }
 }

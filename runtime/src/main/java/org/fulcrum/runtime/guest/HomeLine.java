@@ -39,7 +39,7 @@ final class HomeLine {
         this.host = host;
         stream = first;
         reader = reader(first, FIRST_CONNECTION);
-        token = host.expectReattachment(this::reattach);
+        token = host.expectReattachment(first, this::reattach);
     }
 
     private StreamReader reader(FrameStream source, long connectionNumber) {

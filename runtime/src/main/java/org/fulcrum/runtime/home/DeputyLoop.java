@@ -311,8 +311,9 @@ public final class DeputyLoop {
 
     private void handleEvent(int fd) throws IOException {
         if (fd == link.stream().socket().fd()) {
-            link.stream().receive();
-            handleFrame();
+            if (link.stream().receiveNow()) { // a TLS record may contain no frame
+                handleFrame();
+            }
         } else if (fd == deputy.listenerSocket()) {
             relaySignal();
         } else if (fd == readiness.fd()) {

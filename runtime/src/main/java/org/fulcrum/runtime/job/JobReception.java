@@ -2,13 +2,16 @@ package org.fulcrum.runtime.job;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.fulcrum.runtime.linux.ChildProcesses;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.NativePrograms;
-import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class JobReception {
     private static final Logger LOG = LoggerFactory.getLogger(JobReception.class);
     private static final long TOKEN_LIFE_MILLIS = 60_000;
+    private static final int KEY_BYTES = 16;
 
+    private final SecureRandom random = new SecureRandom();
     private final StreamServer server;
     private final String host;
     private final Path jobProgram;
@@ -40,17 +45,18 @@ public final class JobReception {
 
     /** Returns a ticket with which one job of this owner can start within 60 s. */
     public JobTicket expect(JobOwner owner) {
-        return new JobTicket(
-                host,
-                server.port(),
-                server.issueToken(Frames.PURPOSE_JOB, TOKEN_LIFE_MILLIS, stream -> start(stream, owner)));
+        byte[] bits = new byte[KEY_BYTES];
+        random.nextBytes(bits);
+        String key = HexFormat.of().formatHex(bits);
+        String number = server.issueJobNumber(TOKEN_LIFE_MILLIS, stream -> start(stream, owner, key));
+        return new JobTicket(host, server.port(), number + key);
     }
 
     /**
-     * Passes the connection on. The caller sends nothing until {@code fulcrum-job} greets it, so no frame is buffered
-     * here.
+     * Passes the connection and its key on. The caller begins its TLS handshake only after OPENED, so nothing is
+     * buffered here.
      */
-    private void start(FrameStream stream, JobOwner owner) throws IOException {
+    private void start(FrameStream stream, JobOwner owner, String key) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 jobProgram.toString(),
                 Integer.toString(stream.socket().fd()),
@@ -59,7 +65,9 @@ public final class JobReception {
         command.addAll(owner.words());
         Process process =
                 ChildProcesses.start(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT));
-        process.getOutputStream().close();
+        try (OutputStream input = process.getOutputStream()) {
+            input.write(key.getBytes(StandardCharsets.US_ASCII)); // all users could read an argument
+        }
         try (InputStream ready = process.getInputStream()) {
             if (ready.read() < 0) {
                 throw new IOException("fulcrum-job has ended before it took the connection");

@@ -5,6 +5,6 @@ package org.fulcrum.runtime.job;
  *
  * @param host address of the node's stream port
  * @param port number of the node's stream port
- * @param token opens the port once
+ * @param token 32 hexadecimal digits that open the port once, then 32 digits that are the connection's secret key
  */
 public record JobTicket(String host, int port, String token) {}

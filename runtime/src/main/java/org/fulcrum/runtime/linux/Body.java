@@ -133,20 +133,12 @@ public final class Body implements AutoCloseable {
 
     /** Receives pages over a socket of this runtime. The body gets a copy of the socket for the transfer. */
     public void receive(StreamSocket socket, List<PageRun> runs, LongConsumer progress) throws IOException {
-        transfer(socket, progress, t -> t.receive(runs));
+        PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.RECEIVE, runs, progress);
     }
 
     /** Sends pages over a socket of this runtime. The body gets a copy of the socket for the transfer. */
     public void send(StreamSocket socket, List<PageRun> runs, LongConsumer progress) throws IOException {
-        transfer(socket, progress, t -> t.send(runs));
-    }
-
-    private interface Transfer {
-        void run(PageTransfer transfer) throws IOException;
-    }
-
-    private void transfer(StreamSocket socket, LongConsumer progress, Transfer transfer) throws IOException {
-        PageTransferRunner.run(tracer, process, socket, progress, transfer::run);
+        PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.SEND, runs, progress);
     }
 
     /**

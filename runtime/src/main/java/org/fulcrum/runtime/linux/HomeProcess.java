@@ -241,7 +241,7 @@ public final class HomeProcess implements AutoCloseable {
 
     /** Sends pages of the process to the host. */
     public void send(StreamSocket socket, List<PageRun> runs, LongConsumer progress) throws IOException {
-        PageTransferRunner.run(tracer, process, socket, progress, t -> t.send(runs));
+        PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.SEND, runs, progress);
     }
 
     /** Turns the process into a deputy and detaches the tracer. */
@@ -337,7 +337,7 @@ public final class HomeProcess implements AutoCloseable {
     /** Receives the body's pages into the mappings that {@link #layOut} has created. */
     public void receive(StreamSocket socket, LongConsumer progress) throws IOException {
         List<PageRun> destination = tracer.call(Objects.requireNonNull(layout)::destination);
-        PageTransferRunner.run(tracer, process, socket, progress, t -> t.receive(destination));
+        PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.RECEIVE, destination, progress);
     }
 
     /** Resumes the program at home, untraced. All its pages must have arrived. */

@@ -2,7 +2,9 @@ package org.fulcrum.runtime.linux;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.function.LongConsumer;
+import org.fulcrum.runtime.platform.PageRun;
 
 /**
  * Runs a page transfer on a tracer thread. Gives the process a copy of the socket, and closes the copy even after a
@@ -12,23 +14,51 @@ final class PageTransferRunner {
     /** Timeout for a peer that neither sends nor receives, in milliseconds. The program is stopped during this time. */
     static final int STALL_MILLIS = 15_000;
 
-    /** The transfer to run. */
-    interface Job {
-        void run(PageTransfer transfer) throws IOException;
+    /** Whether the process sends or receives. */
+    enum Direction {
+        SEND,
+        RECEIVE
     }
 
     private PageTransferRunner() {}
 
-    static void run(Tracer tracer, TracedProcess process, StreamSocket socket, LongConsumer progress, Job job)
+    static void run(
+            Tracer tracer,
+            TracedProcess process,
+            StreamSocket socket,
+            Direction direction,
+            List<PageRun> runs,
+            LongConsumer progress)
             throws IOException {
         socket.timeout(STALL_MILLIS);
         socket.peerTimeout(STALL_MILLIS);
+        PageRelay.Transfer transfer =
+                processEnd -> runInProcess(tracer, process, processEnd, direction, runs, progress);
+        if (socket.isEncrypted()) {
+            PageRelay.run(socket, direction == Direction.SEND, PageTransfer.bytes(runs), transfer);
+        } else {
+            transfer.run(socket);
+        }
+    }
+
+    private static void runInProcess(
+            Tracer tracer,
+            TracedProcess process,
+            StreamSocket socket,
+            Direction direction,
+            List<PageRun> runs,
+            LongConsumer progress)
+            throws IOException {
         try {
             tracer.run(() -> {
                 TraceeDescriptors descriptors = process.descriptors();
                 int fd = descriptors.give(socket.fd());
                 try {
-                    job.run(new PageTransfer(process, fd, progress));
+                    PageTransfer transfer = new PageTransfer(process, fd, progress);
+                    switch (direction) {
+                        case SEND -> transfer.send(runs);
+                        case RECEIVE -> transfer.receive(runs);
+                    }
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 } finally {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * data.
  */
 public final class StreamSocket implements AutoCloseable {
+    private static final int AF_UNIX = 1;
     private static final int AF_INET = 2;
     private static final int AF_INET6 = 10;
     private static final int SOCK_STREAM_CLOEXEC = 1 | 0x80000;
@@ -88,6 +90,16 @@ public final class StreamSocket implements AutoCloseable {
         return established(fd);
     }
 
+    /** Returns two local sockets that are connected to each other. */
+    static List<StreamSocket> pair() throws IOException {
+        NativeMemory ends = new NativeMemory(8);
+        long result = Kernel.call(Nr.SOCKETPAIR, AF_UNIX, SOCK_STREAM_CLOEXEC, 0, ends.address());
+        if (Kernel.failed(result)) {
+            throw new IOException("opening a socket pair: " + Errno.name((int) -result));
+        }
+        return List.of(new StreamSocket(ends.getInt(0)), new StreamSocket(ends.getInt(4)));
+    }
+
     /** Waits for a connection and returns it. */
     public StreamSocket accept() throws IOException {
         long got = Kernel.call(Nr.ACCEPT4, fd, 0, 0, SOCK_CLOEXEC);
@@ -126,6 +138,11 @@ public final class StreamSocket implements AutoCloseable {
         TlsLayer layer = new TlsLayer(this, engine);
         layer.handshake();
         tls = layer;
+    }
+
+    /** Continues without encryption. Both ends must call this method while no data is on its way. */
+    public void endTls() {
+        tls = null;
     }
 
     /** Returns whether the data is encrypted. The descriptor is then of no use to another process. */
@@ -273,7 +290,7 @@ public final class StreamSocket implements AutoCloseable {
     }
 
     /** Ends both directions. Threads that wait in a read or write wake up. */
-    public void cut() {
+    public synchronized void cut() {
         if (!closed) {
             Kernel.call(Nr.SHUTDOWN, fd, SHUT_RDWR);
         }

@@ -58,7 +58,10 @@ final class ExpressReception implements Reception, Connections.Offer {
             CarrierFrames.refuse(refused, stream);
             return new Ending(Reason.CUT, String.valueOf(refused.getMessage()));
         }
-        if (!mailbox.ownerCanConnect() || hello.ringBytes() != mailbox.ringBytes() || slot >= Connections.MAX_SLOTS) {
+        if (stream.isEncrypted()
+                || !mailbox.ownerCanConnect()
+                || hello.ringBytes() != mailbox.ringBytes()
+                || slot >= Connections.MAX_SLOTS) {
             CarrierFrames.refuse(Code.UNREACHABLE, stream);
             return new Ending(Reason.CUT, "the receiver takes no connection");
         }

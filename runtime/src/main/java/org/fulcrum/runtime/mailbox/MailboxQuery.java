@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.mailbox;
 
 import org.fulcrum.postal.mailbox.Address;
+import org.fulcrum.runtime.security.Identity;
 
 /**
  * The question where a mailbox is.
@@ -9,5 +10,6 @@ import org.fulcrum.postal.mailbox.Address;
  * @param receiver address of the owner of the mailbox
  * @param site site of the sender's home node
  * @param uid user id of the sender, which can use only mailboxes of the same site and user
+ * @param senderNode node on which the sender runs; only this node can use the ticket in the answer
  */
-public record MailboxQuery(Address sender, Address receiver, String site, int uid) {}
+public record MailboxQuery(Address sender, Address receiver, String site, int uid, Identity senderNode) {}

@@ -42,6 +42,7 @@ final class OutgoingMail implements AutoCloseable {
     private final Address sender;
     private final AtomicInteger notifications = new AtomicInteger();
     private boolean closed;
+    private volatile boolean encrypted;
     private volatile Optional<CarrierSender> carrier = Optional.empty();
     private volatile Optional<ExpressSender> express = Optional.empty();
 
@@ -93,6 +94,7 @@ final class OutgoingMail implements AutoCloseable {
      * should be opened after the shortest pause.
      */
     private boolean carry(SocketBytes stream) {
+        encrypted = stream.isEncrypted();
         try {
             CarrierSender next = new CarrierSender(
                     mailbox,
@@ -150,6 +152,7 @@ final class OutgoingMail implements AutoCloseable {
         if (count >= NOTIFICATIONS_BEFORE_EXPRESS
                 && Integer.bitCount(count) == 1
                 && express.isEmpty()
+                && !encrypted
                 && mailbox.ownerCanConnect()
                 && slot < Connections.MAX_SLOTS) {
             Thread.ofPlatform()
@@ -165,7 +168,7 @@ final class OutgoingMail implements AutoCloseable {
 
     /** Offers the sender a direct connection, which replaces the stream of the runtime once the sender takes it. */
     private synchronized void offerExpress(SocketBytes stream) {
-        if (closed || carrier.isEmpty() || express.isPresent()) {
+        if (closed || carrier.isEmpty() || express.isPresent() || stream.isEncrypted()) {
             stream.release();
             return;
         }

@@ -171,7 +171,12 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
     /** Returns the question for a receiver's mailbox. {@code uid} owns the sender's mailbox on this node. */
     MailboxQuery query(Address sender, Address receiver, int uid) {
         HostUsers.Account account = mailboxes.users().accountOf(uid);
-        return new MailboxQuery(sender, receiver, account.site(), account.uid());
+        return new MailboxQuery(sender, receiver, account.site(), account.uid(), server.self());
+    }
+
+    /** Returns the stream port of this node. */
+    StreamServer server() {
+        return server;
     }
 
     /** Asks a node where a mailbox is. The node may be this node. */
@@ -188,7 +193,7 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
         int uid = owner.get();
         Path file = mailboxes.file(query.receiver(), uid);
         if (Files.exists(file)) {
-            String token = server.issueToken(Frames.PURPOSE_MAIL, TOKEN_LIFE_MILLIS, stream -> {
+            String token = server.issueToken(Frames.PURPOSE_MAIL, query.senderNode(), TOKEN_LIFE_MILLIS, stream -> {
                 SocketBytes bytes = new SocketBytes(stream);
                 try {
                     incoming.receive(bytes, query.receiver(), file, connections(uid));

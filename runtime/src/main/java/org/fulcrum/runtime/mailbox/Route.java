@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.wire.Frames;
-import org.fulcrum.runtime.wire.StreamServer;
 
 /**
  * Finds one mailbox and connects to its node. Starts at the node where the mailbox was last, or else at the home node
@@ -58,8 +57,9 @@ final class Route {
 
     private SearchResult connect(String node, MailboxLocation location) {
         try {
-            SocketBytes stream = new SocketBytes(
-                    StreamServer.open(location.host(), location.port(), location.token(), Frames.PURPOSE_MAIL));
+            SocketBytes stream = new SocketBytes(office.server()
+                    .client()
+                    .open(location.host(), location.port(), location.token(), Frames.PURPOSE_MAIL));
             lastNode = Optional.of(node);
             return new SearchResult(Optional.of(stream), MailboxLocation.Code.HERE);
         } catch (IOException unreachable) {

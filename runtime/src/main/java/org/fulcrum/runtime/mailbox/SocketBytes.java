@@ -65,6 +65,11 @@ final class SocketBytes implements ByteChannel {
         socket.cut();
     }
 
+    /** Returns true if the stream is encrypted. Only the runtime can use such a stream. */
+    boolean isEncrypted() {
+        return socket.isEncrypted();
+    }
+
     /** Returns the descriptor of the stream, so that a copy can be sent to another process. */
     int descriptor() {
         return socket.fd();

@@ -22,7 +22,6 @@ import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.MissingFiles;
-import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
 
 /**
@@ -74,7 +73,9 @@ final class Departure {
 
     private FrameStream openPages(NewBody.PagesAddress address) throws MoveFailed {
         try {
-            return StreamServer.open(address.host(), address.port(), address.token(), Frames.PURPOSE_PAGES);
+            return context.server()
+                    .client()
+                    .open(address.host(), address.port(), address.token(), Frames.PURPOSE_PAGES);
         } catch (IOException e) {
             throw new MoveFailed(
                     "unreachable", "cannot connect to " + address.host() + " to send the memory: " + e.getMessage());

@@ -31,16 +31,13 @@ final class Homecoming {
     private final Journal journal;
     private final FaultPoints faults;
     private final Mailboxes mailboxes;
+    private final CompletableFuture<FrameStream> pagesStream = new CompletableFuture<>();
 
-    Homecoming(
-            ManagedProcess process,
-            MoveProgress progress,
-            StreamServer server,
-            EngineSettings settings,
-            MoveContext context) {
+    Homecoming(ManagedProcess process, MoveProgress progress, EngineSettings settings, MoveContext context) {
+
         this.process = process;
         this.progress = progress;
-        this.server = server;
+        server = context.server();
         this.settings = settings;
         this.context = context;
         journal = context.journal();
@@ -51,18 +48,29 @@ final class Homecoming {
     /** Carries out the move and returns its result. */
     MoveResult carryOut(ManagedProcess.Away away) {
         return MoveEnd.resultOf(process, () -> {
-            comeHome(away);
+            String token = server.issueToken(
+                    Frames.PURPOSE_PAGES,
+                    server.holderAt(away.link().stream()),
+                    HostLink.STEP_TIMEOUT_MILLIS,
+                    pagesStream::complete);
+            try {
+                comeHome(away, token);
+            } finally {
+                server.revokeToken(token);
+                CompletableFuture<?> unusedClosing = pagesStream.thenAccept(FrameStream::close);
+            }
             return MoveEnd.succeed(process, progress);
         });
     }
 
-    private void comeHome(ManagedProcess.Away away) throws MoveFailed {
+    private void comeHome(ManagedProcess.Away away, String pagesToken) throws MoveFailed {
         HostLink source = away.link();
-        progress.phase(MovePhase.FREEZE);
-        progress.programFrozen();
-        away.loop().pauseSignals(true);
         Wire.CapturedProcess captured;
         try {
+            source.connectPages(settings.streamAddress(), server.port(), pagesToken);
+            progress.phase(MovePhase.FREEZE);
+            progress.programFrozen();
+            away.loop().pauseSignals(true);
             captured = source.stopBody(List.of());
         } catch (MoveFailed e) {
             away.thaw();
@@ -100,14 +108,11 @@ final class Homecoming {
     private void receiveMemory(HostLink source, Wire.CapturedProcess captured, HomeProcess target) throws MoveFailed {
         progress.phase(MovePhase.STREAM);
         progress.bytesTotal(PageTransfer.bytes(captured.pageRuns()));
-        CompletableFuture<FrameStream> arrived = new CompletableFuture<>();
-        String token = server.issueToken(Frames.PURPOSE_PAGES, HostLink.STEP_TIMEOUT_MILLIS, arrived::complete);
-        source.sendPagesTo(settings.streamAddress(), server.port(), token);
+        source.send(Frames.SEND_PAGES, new byte[0]);
         target.layOut(localImage(captured.image()), captured.pageRuns());
-        try (FrameStream pages = arrived.get(HostLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
+        try (FrameStream pages = pagesStream.get(HostLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
             target.receive(pages.socket(), progress::bytesDone);
         } catch (IOException | ExecutionException | TimeoutException e) {
-            server.revokeToken(token);
             throw new MoveFailed("pages", "cannot receive the memory from " + source.node() + ": " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -234,11 +234,14 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
         }
     }
 
-    /** Orders the host to send the memory of the stopped body to a stream port. The host answers with PAGES_SENT. */
-    void sendPagesTo(String host, int port, String token) throws MoveFailed {
+    /**
+     * Orders the host to open the connection for SEND_PAGES. Called before the body stops, because a handshake is slow.
+     */
+    void connectPages(String host, int port, String token) throws MoveFailed {
         send(
-                Frames.SEND_PAGES,
+                Frames.CONNECT_PAGES,
                 Wire.writer().putString(host).putInt(port).putString(token).payload());
+        await(Frames.PAGES_CONNECTED, STEP_TIMEOUT_MILLIS);
     }
 
     /** Informs the host that its body is no longer needed, and closes the stream. */

@@ -65,19 +65,21 @@ public final class LiveEngine implements Engine {
     private volatile Consumer<Engine> changeListener = e -> {};
     private volatile Consumer<ProcessKey> descendantListener = key -> {};
 
-    private LiveEngine(EngineSettings settings, Peers peers, Credentials credentials) throws IOException {
+    private LiveEngine(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
+            throws IOException {
         this.settings = settings;
         Path programs = settings.programDirectory();
         Path vessel = NativePrograms.unpack("fulcrum-vessel", programs);
         requireFeatures(KernelFeatures.probe(settings.kernelHide(), vessel));
-        server = new StreamServer(InetAddress.getByName(settings.streamAddress()), settings.streamPort(), credentials);
+        server = new StreamServer(
+                InetAddress.getByName(settings.streamAddress()), settings.streamPort(), credentials, protectsAll);
         mailboxes = new Mailboxes(settings.runDirectory(), settings.nodeName(), settings.site());
         hashes = new FileHashes(settings.stateDirectory());
         fileComparisons = new FileComparisons(hashes, peers, settings.site());
         guestBodies = new GuestBodies(server, hashes, vessel, mailboxes, this::notifyListener);
         admission = new Admission(settings, guestBodies, server::port, NodeMemory::availableBytes);
         Journal journal = new Journal(settings.runDirectory());
-        context = new MoveContext(journal, new FaultPoints(settings.runDirectory()), mailboxes, hashes);
+        context = new MoveContext(journal, new FaultPoints(settings.runDirectory()), mailboxes, hashes, server);
         processes = new ManagedProcesses(
                 settings.nodeName(), journal, mailboxes, this::notifyListener, key -> descendantListener.accept(key));
         hostEvents = new HostEvents(processes, pid -> move(pid, settings.nodeName(), MoveOrder.PLAIN));
@@ -90,7 +92,8 @@ public final class LiveEngine implements Engine {
                         hashes,
                         vessel,
                         NativePrograms.unpack("fulcrum-idler", programs),
-                        settings.runDirectory().resolve("warm-up")))
+                        settings.runDirectory().resolve("warm-up"),
+                        credentials.enabled()))
                 : Optional.empty();
     }
 
@@ -102,9 +105,10 @@ public final class LiveEngine implements Engine {
         }
     }
 
-    /** Starts the engine and opens its stream port. */
-    public static LiveEngine start(EngineSettings settings, Peers peers, Credentials credentials) throws IOException {
-        return new LiveEngine(settings, peers, credentials);
+    /** Starts the engine and opens its stream port. With {@code protectsAll}, all pages and messages are encrypted. */
+    public static LiveEngine start(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
+            throws IOException {
+        return new LiveEngine(settings, peers, credentials, protectsAll);
     }
 
     /** Returns the stream port. */
@@ -248,7 +252,7 @@ public final class LiveEngine implements Engine {
         ManagedProcess.Away away = process.away();
         MoveResult result;
         if (node.equals(settings.nodeName()) && away != null) {
-            result = new Homecoming(process, progress, server, settings, context).carryOut(away);
+            result = new Homecoming(process, progress, settings, context).carryOut(away);
         } else {
             Examination.Result examined = examination.examineMove(process, node, progress.id(), order);
             if (!examined.verdict().possible() || examined.reservation().isEmpty()) {

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.move;
 
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.mailbox.Mailboxes;
+import org.fulcrum.runtime.wire.StreamServer;
 
 /**
  * Objects that every move uses on the home node.
@@ -10,5 +11,6 @@ import org.fulcrum.runtime.mailbox.Mailboxes;
  * @param faults points at which tests can make something fail
  * @param mailboxes mailboxes on this node
  * @param hashes identifies the files that programs map
+ * @param server stream port of this node
  */
-record MoveContext(Journal journal, FaultPoints faults, Mailboxes mailboxes, FileHashes hashes) {}
+record MoveContext(Journal journal, FaultPoints faults, Mailboxes mailboxes, FileHashes hashes, StreamServer server) {}

@@ -9,6 +9,7 @@ import org.fulcrum.runtime.linux.Clocks;
 import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.MissingFiles;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -52,7 +53,9 @@ final class Movement {
             return new HostLink(
                     node,
                     new HostLink.ReattachAddress(reservation.host(), reservation.port(), ""),
-                    StreamServer.open(reservation.host(), reservation.port(), reservation.token(), Frames.PURPOSE_HOST),
+                    context.server()
+                            .client()
+                            .open(reservation.host(), reservation.port(), reservation.token(), Frames.PURPOSE_HOST),
                     events);
         } catch (IOException e) {
             throw new MoveFailed("unreachable", "cannot connect to " + node + ": " + e.getMessage());
@@ -61,7 +64,9 @@ final class Movement {
 
     private void carryOut(HostLink link, Reservation.Reply reservation) throws MoveFailed {
         ManagedProcess.Away away = process.away();
-        NewBody body = prepare(link, reservation);
+        Identity source =
+                away == null ? context.server().self() : context.server().holderAt(away.link().stream());
+        NewBody body = prepare(link, reservation, source);
         if (away == null) {
             new Departure(process, progress, context, body).carryOut();
         } else {
@@ -70,7 +75,7 @@ final class Movement {
     }
 
     /** Makes the host create an empty body. The program continues to run meanwhile. */
-    private NewBody prepare(HostLink link, Reservation.Reply reservation) throws MoveFailed {
+    private NewBody prepare(HostLink link, Reservation.Reply reservation, Identity source) throws MoveFailed {
         List<FileIdentity> files = fileIdentities();
         progress.phase(MovePhase.BUILD);
         Clocks.Reading now = Clocks.now();
@@ -85,11 +90,12 @@ final class Movement {
                         now.boot(),
                         process.epoch() + 1,
                         files,
-                        HomeProcess.vdso())));
+                        HomeProcess.vdso(),
+                        source)));
         try {
             FrameReader r = new FrameReader(link.await(Frames.PREPARED, HostLink.STEP_TIMEOUT_MILLIS));
-            String pagesToken = r.string(64);
-            String reattachToken = r.string(64);
+            String pagesToken = r.string(StreamServer.MAX_TOKEN_BYTES);
+            String reattachToken = r.string(StreamServer.MAX_TOKEN_BYTES);
             List<String> missing = Wire.texts(new FrameReader(r.bytes(1 << 20)));
             NewBody.PagesAddress pages = new NewBody.PagesAddress(reservation.host(), reservation.port(), pagesToken);
             return new NewBody(link, progress, pages, reattachToken, missing, files);

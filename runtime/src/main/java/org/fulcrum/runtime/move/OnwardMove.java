@@ -41,11 +41,13 @@ final class OnwardMove {
 
     /** Carries out the move. If a step fails, the program resumes on the host that it was about to leave. */
     void carryOut(ManagedProcess.Away away) throws MoveFailed {
-        faults.reached(FaultPoint.ONWARD_PREPARED);
-        progress.phase(MovePhase.FREEZE);
-        progress.programFrozen();
-        away.loop().pauseSignals(true);
         try {
+            NewBody.PagesAddress target = body.pagesAddress();
+            away.link().connectPages(target.host(), target.port(), target.token());
+            faults.reached(FaultPoint.ONWARD_PREPARED);
+            progress.phase(MovePhase.FREEZE);
+            progress.programFrozen();
+            away.loop().pauseSignals(true);
             Set<String> missing = body.missingFiles(mappedFiles(away));
             Wire.CapturedProcess captured = away.link().stopBody(missing);
             checkFiles(captured.image(), missing);
@@ -90,8 +92,7 @@ final class OnwardMove {
     }
 
     private void sendPages(HostLink source, Wire.CapturedProcess captured) throws MoveFailed {
-        NewBody.PagesAddress target = body.pagesAddress();
-        source.sendPagesTo(target.host(), target.port(), target.token());
+        source.send(Frames.SEND_PAGES, new byte[0]);
         long bytes = PageTransfer.bytes(captured.pageRuns());
         source.await(Frames.PAGES_SENT, HostLink.STEP_TIMEOUT_MILLIS + bytes / 1_000_000);
         progress.bytesDone(bytes);

@@ -154,16 +154,17 @@ final class Recovery {
         }
     }
 
-    private static FrameStream connect(Journal.AwayLocation location) throws IOException {
+    private FrameStream connect(Journal.AwayLocation location) throws IOException {
         long deadline = System.nanoTime() + HOST_TIMEOUT_MILLIS * 1_000_000;
         while (true) {
             try {
-                return StreamServer.open(
-                        location.address().host(),
-                        location.address().port(),
-                        location.address().token(),
-                        Frames.PURPOSE_REATTACH,
-                        Clocks.now().boot());
+                return context.server()
+                        .client()
+                        .reattach(
+                                location.address().host(),
+                                location.address().port(),
+                                location.address().token(),
+                                Clocks.now().boot());
             } catch (IOException e) {
                 if (e instanceof StreamServer.Refused
                         || e instanceof ConnectException

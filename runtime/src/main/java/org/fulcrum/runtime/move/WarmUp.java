@@ -19,6 +19,9 @@ import org.fulcrum.runtime.linux.Niceness;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.measure.NodeMemory;
 import org.fulcrum.runtime.mailbox.Mailboxes;
+import org.fulcrum.runtime.security.ClusterKey;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,10 +52,12 @@ final class WarmUp implements AutoCloseable {
     private final Path vesselProgram;
     private final Path idlerProgram;
     private final Path runDirectory;
+    private final boolean usesTls;
     private final Thread thread;
     private volatile boolean stopped;
 
-    private WarmUp(FileHashes hashes, Path vesselProgram, Path idlerProgram, Path runDirectory) {
+    private WarmUp(FileHashes hashes, Path vesselProgram, Path idlerProgram, Path runDirectory, boolean usesTls) {
+        this.usesTls = usesTls;
         this.hashes = hashes;
         this.vesselProgram = vesselProgram;
         this.idlerProgram = idlerProgram;
@@ -65,8 +70,8 @@ final class WarmUp implements AutoCloseable {
      *
      * @param runDirectory a separate run directory, so that no later runtime tries to recover the test program
      */
-    static WarmUp start(FileHashes hashes, Path vesselProgram, Path idlerProgram, Path runDirectory) {
-        WarmUp warmUp = new WarmUp(hashes, vesselProgram, idlerProgram, runDirectory);
+    static WarmUp start(FileHashes hashes, Path vesselProgram, Path idlerProgram, Path runDirectory, boolean usesTls) {
+        WarmUp warmUp = new WarmUp(hashes, vesselProgram, idlerProgram, runDirectory, usesTls);
         warmUp.thread.start();
         return warmUp;
     }
@@ -94,13 +99,19 @@ final class WarmUp implements AutoCloseable {
         System.gc(); // returns the memory that the warm-up used to the system
     }
 
+    /** Returns credentials with a key of their own, so that no other node can connect. */
+    private Credentials credentials() {
+        Identity self = Identity.node(HOME, HOME);
+        return usesTls ? Credentials.of(ClusterKey.create(), self) : Credentials.off(self);
+    }
+
     private static long millisSince(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
     /** A home node and its hosts in one object, with the test program that moves between them. */
     private final class Loopback implements AutoCloseable, HostLink.Events {
-        private final StreamServer server = new StreamServer(InetAddress.getLoopbackAddress(), 0);
+        private final StreamServer server = new StreamServer(InetAddress.getLoopbackAddress(), 0, credentials());
         private final Mailboxes mailboxes = new Mailboxes(runDirectory, HOME, HOME);
         private final GuestBodies guestBodies = new GuestBodies(server, hashes, vesselProgram, mailboxes, () -> {});
         private final EngineSettings settings = new EngineSettings(
@@ -116,7 +127,7 @@ final class WarmUp implements AutoCloseable {
                 false,
                 false);
         private final MoveContext context =
-                new MoveContext(new Journal(runDirectory), new FaultPoints(runDirectory), mailboxes, hashes);
+                new MoveContext(new Journal(runDirectory), new FaultPoints(runDirectory), mailboxes, hashes, server);
         private final Admission admission =
                 new Admission(settings, guestBodies, server::port, NodeMemory::availableBytes);
         private final Idler idler;
@@ -153,7 +164,7 @@ final class WarmUp implements AutoCloseable {
             MoveProgress progress = new MoveProgress(1, process.key(), process.node(), node, "", () -> {});
             ManagedProcess.Away away = process.away();
             MoveResult result = node.equals(HOME) && away != null
-                    ? new Homecoming(process, progress, server, settings, context).carryOut(away)
+                    ? new Homecoming(process, progress, settings, context).carryOut(away)
                     : new Movement(process, progress, this, HOME, context).moveTo(node, reserve());
             if (!(result instanceof MoveResult.Moved moved)) {
                 throw new IOException(result.describe());

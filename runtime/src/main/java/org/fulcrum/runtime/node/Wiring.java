@@ -35,7 +35,8 @@ final class Wiring {
                         config.warmUp(),
                         config.stopRules().ownStayAway()),
                 peers,
-                credentials);
+                credentials,
+                config.security().protectsAllStreams());
         try {
             JobReception jobs =
                     new JobReception(engine.streamServer(), config.bindAddress(), programs, config.socketPath());

@@ -27,7 +27,7 @@ public final class Frames {
     /** Home to host: stop the body and capture its state. */
     public static final int STOP = 13;
 
-    /** Home to host: send the body's pages to the given address. */
+    /** Home to host: send the body's pages over the connection of {@link #CONNECT_PAGES}. */
     public static final int SEND_PAGES = 14;
 
     /** Home to host: the body is no longer needed. */
@@ -35,6 +35,9 @@ public final class Frames {
 
     /** Home to host: the move is cancelled, let the body run again. */
     public static final int THAW = 16;
+
+    /** Home to host: connect to the node that will receive the pages, while the body still runs. */
+    public static final int CONNECT_PAGES = 17;
 
     /** Home to host: result of a forwarded call. */
     public static final int CALL_RESULT = 20;
@@ -110,6 +113,9 @@ public final class Frames {
      * obsolete.
      */
     public static final int SIGNAL_QUEUED = 56;
+
+    /** Host to home: the connection for the pages is open. */
+    public static final int PAGES_CONNECTED = 57;
 
     /** Purpose of a connection: control and calls of one hosted process. */
     public static final int PURPOSE_HOST = 1;

@@ -2,39 +2,37 @@ package org.fulcrum.runtime.wire;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.StreamSocket;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.wire.Tickets.Ticket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stream port of this node. A connection must begin with an OPEN frame that contains a token issued by this node.
- * All other connections are closed, with one log line each. Each connection has its own platform thread, which also
- * calls the {@link Acceptor}.
+ * The stream port of this node. A connection begins with a TLS handshake and an OPEN frame, which names a purpose and
+ * usually a ticket of this node. All other connections are closed and logged. Each connection has its own platform
+ * thread, which also calls the {@link Acceptor}.
  */
 public final class StreamServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StreamServer.class);
 
-    /** Timeout for connecting to another node, in milliseconds. */
-    private static final long CONNECT_TIMEOUT_MILLIS = 5_000;
-
-    /** Timeout for the token of a new connection and for the answer to it, in milliseconds. */
+    /** Timeout for each read and write until a connection is open, in milliseconds. */
     static final long OPEN_TIMEOUT_MILLIS = 15_000;
 
-    private static final int TOKEN_BYTES = 16;
-    private static final int MAX_TOKEN_CHARACTERS = 64;
+    /** Max length of a token. */
+    public static final int MAX_TOKEN_BYTES = 256;
+
     private static final int MAX_OPEN_BYTES = 256;
 
     /** Takes over an accepted connection. Runs on the thread of this connection. */
     public interface Acceptor {
-        /** Called with a stream whose token was valid. From now on, only the acceptor may receive from the stream. */
+        /** Called with an open stream. From now on, only the acceptor may receive from the stream. */
         void opened(FrameStream stream) throws IOException;
     }
 
@@ -47,31 +45,27 @@ public final class StreamServer implements AutoCloseable {
         }
     }
 
-    private record Ticket(int purpose, long expiresNanos, boolean reusable, Acceptor acceptor) {
-        boolean expired(long now) {
-            return !reusable && expiresNanos - now < 0;
-        }
-    }
-
     private final StreamSocket listener;
-    private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
+    private final Tickets tickets;
     private final Map<Integer, Acceptor> services = new ConcurrentHashMap<>();
     private final PendingConnections pending = new PendingConnections();
     private final RefusalLog refusals = new RefusalLog();
     private final Credentials credentials;
     private final StreamClient client;
-    private final SecureRandom random = new SecureRandom();
+
     private volatile boolean closed;
 
     /** Listens on an address. Port 0 selects any free port. */
-    public StreamServer(InetAddress address, int port) throws IOException {
-        this(address, port, Credentials.off(Identity.node("local", "local")));
+    public StreamServer(InetAddress address, int port, Credentials credentials) throws IOException {
+        this(address, port, credentials, false);
     }
 
-    /** Listens on an address. Port 0 selects any free port. */
-    public StreamServer(InetAddress address, int port, Credentials credentials) throws IOException {
+    /** Listens on an address. If {@code protectsAll} is true, pages and messages are also encrypted within the site. */
+    public StreamServer(InetAddress address, int port, Credentials credentials, boolean protectsAll)
+            throws IOException {
         this.credentials = credentials;
-        client = new StreamClient(credentials);
+        client = new StreamClient(credentials, protectsAll);
+        tickets = new Tickets(credentials.enabled());
         listener = StreamSocket.listen(address, port);
         Thread.ofPlatform().daemon().name("stream port").start(this::accept);
     }
@@ -91,29 +85,43 @@ public final class StreamServer implements AutoCloseable {
         services.put(purpose, acceptor);
     }
 
-    /** Returns a new token that opens the port for one connection, within {@code lifeMillis} milliseconds. */
-    public String issueToken(int purpose, long lifeMillis, Acceptor acceptor) {
-        return addTicket(new Ticket(purpose, System.nanoTime() + lifeMillis * 1_000_000, false, acceptor));
+    /** Returns the identity of this node. */
+    public Identity self() {
+        return credentials.self();
     }
 
-    /** Returns a new token that opens the port for any number of connections, until {@link #revokeToken} is called. */
-    public String issueReusableToken(int purpose, Acceptor acceptor) {
-        return addTicket(new Ticket(purpose, 0, true, acceptor));
+    /**
+     * Returns the peer of a stream as the holder of a ticket. With {@code security=off}, the result is a placeholder.
+     */
+    public Identity holderAt(FrameStream stream) {
+        return stream.peer().orElse(self());
     }
 
-    private String addTicket(Ticket ticket) {
-        byte[] bytes = new byte[TOKEN_BYTES];
-        random.nextBytes(bytes);
-        String token = HexFormat.of().formatHex(bytes);
-        long now = System.nanoTime();
-        tickets.values().removeIf(t -> t.expired(now));
-        tickets.put(token, ticket);
-        return token;
+    /** Returns the token of a ticket with which the holder can connect once, within {@code lifeMillis} milliseconds. */
+    public String issueToken(int purpose, Identity holder, long lifeMillis, Acceptor acceptor) {
+        return Tickets.token(tickets.add(Ticket.once(purpose, Optional.of(holder), lifeMillis, acceptor)), self());
+    }
+
+    /**
+     * Returns a token with which a home node can reconnect to a body, until {@link #revokeToken} is called. The token
+     * only selects the body. The home node's certificate is the permission.
+     */
+    public String issueReattachToken(Identity home, Acceptor acceptor) {
+        return Tickets.token(
+                tickets.add(new Ticket(Frames.PURPOSE_REATTACH, Optional.of(home), 0, true, acceptor)), self());
+    }
+
+    /**
+     * Returns a number that opens the port once for the caller of a job, which has no certificate. The number travels
+     * unencrypted, so the acceptor must authenticate the caller.
+     */
+    public String issueJobNumber(long lifeMillis, Acceptor acceptor) {
+        return tickets.add(Ticket.once(Frames.PURPOSE_JOB, Optional.empty(), lifeMillis, acceptor));
     }
 
     /** Makes a token invalid. */
     public void revokeToken(String token) {
-        tickets.remove(token);
+        tickets.remove(Tickets.numberOf(token));
     }
 
     private void accept() {
@@ -176,77 +184,35 @@ public final class StreamServer implements AutoCloseable {
         stream.limit(MAX_OPEN_BYTES);
         stream.receive();
         if (stream.type() != Frames.OPEN) {
-            throw new IOException("received a frame of type " + stream.type() + " instead of a token");
+            throw new IOException("received a frame of type " + stream.type() + " instead of OPEN");
         }
         FrameReader reader = stream.reader();
-        String token = reader.string(MAX_TOKEN_CHARACTERS);
+        String number = reader.string(MAX_TOKEN_BYTES);
         int purpose = reader.u8();
+        boolean endsTls = reader.bool() && client.mayEndTls(stream, purpose);
         reader.requireEnd();
         Acceptor acceptor;
         try {
-            acceptor = findAcceptor(stream, token, purpose);
+            acceptor = findAcceptor(stream, number, purpose);
         } catch (Refused e) {
             stream.send(Frames.REFUSED, 0, Wire.text(String.valueOf(e.getMessage())));
             throw e;
         }
         stream.limit(FrameStream.MAX_FRAME_BYTES);
         stream.socket().timeout(0);
-        stream.send(Frames.OPENED, 0, new byte[0]);
+        stream.send(Frames.OPENED, 0, Wire.writer().putBoolean(endsTls).payload());
+        if (endsTls) {
+            stream.socket().endTls();
+        }
         return acceptor;
     }
 
-    private Acceptor findAcceptor(FrameStream stream, String token, int purpose) throws Refused {
+    private Acceptor findAcceptor(FrameStream stream, String number, int purpose) throws Refused {
+        if (credentials.enabled() && stream.peer().isEmpty() && purpose != Frames.PURPOSE_JOB) {
+            throw new Refused("TLS with a certificate of the cluster is required");
+        }
         Acceptor service = services.get(purpose);
-        if (service != null) {
-            if (credentials.enabled() && stream.peer().isEmpty()) {
-                throw new Refused("TLS with a certificate of the cluster is required");
-            }
-            return service;
-        }
-        Ticket ticket = tickets.get(token);
-        if (ticket != null && !ticket.reusable()) {
-            ticket = tickets.remove(token); // if two connections send the same token, only one is accepted
-        }
-        if (ticket == null || ticket.purpose() != purpose || ticket.expired(System.nanoTime())) {
-            throw new Refused("unknown or expired token");
-        }
-        return ticket.acceptor();
-    }
-
-    /**
-     * Connects to another node's stream port.
-     *
-     * @throws IOException if the node cannot be reached or refuses the token
-     */
-    public static FrameStream open(String host, int port, String token, int purpose) throws IOException {
-        return open(host, port, token, purpose, 0);
-    }
-
-    /**
-     * Connects to another node's stream port.
-     *
-     * @param connectionNumber number of the connection; for {@link Frames#PURPOSE_REATTACH}, the host accepts only a
-     *     higher number than before
-     * @throws IOException if the node cannot be reached or refuses the token
-     */
-    public static FrameStream open(String host, int port, String token, int purpose, long connectionNumber)
-            throws IOException {
-        StreamSocket socket = StreamSocket.connect(InetAddress.getByName(host), port, CONNECT_TIMEOUT_MILLIS);
-        FrameStream stream = new FrameStream(socket);
-        try {
-            socket.timeout(OPEN_TIMEOUT_MILLIS);
-            stream.send(Frames.OPEN, connectionNumber, Wire.open(token, purpose));
-            stream.receive();
-            if (stream.type() != Frames.OPENED) {
-                throw new Refused("node at " + host + ":" + port + " refused the connection: "
-                        + (stream.type() == Frames.REFUSED ? Wire.text(stream.payload()) : "frame " + stream.type()));
-            }
-            socket.timeout(0);
-            return stream;
-        } catch (IOException e) {
-            stream.close();
-            throw e;
-        }
+        return service != null ? service : tickets.redeem(number, purpose, stream.peer());
     }
 
     @Override

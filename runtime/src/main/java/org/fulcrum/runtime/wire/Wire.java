@@ -19,6 +19,7 @@ import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.ThreadScheduling;
 import org.fulcrum.runtime.platform.ThreadTimer;
 import org.fulcrum.runtime.platform.Vma;
+import org.fulcrum.runtime.security.Identity;
 
 /**
  * Encodes and decodes everything that a move sends, except the pages. Numbers are little-endian. Fields have the same
@@ -38,8 +39,8 @@ public final class Wire {
     }
 
     /** Encodes the first frame of a connection. */
-    public static byte[] open(String token, int purpose) {
-        return writer().putString(token).putU8(purpose).payload();
+    public static byte[] open(String number, int purpose, boolean mayEndTls) {
+        return writer().putString(number).putU8(purpose).putBoolean(mayEndTls).payload();
     }
 
     /** Encodes one text, of which at most 2,000 characters are kept. */
@@ -83,6 +84,7 @@ public final class Wire {
      * @param epoch epoch of the new body if the move succeeds
      * @param files files that the process maps
      * @param vdso content of the vDSO, the code that the home node's kernel maps into every process
+     * @param source node that will send the pages
      */
     public record Prepare(
             String home,
@@ -93,7 +95,8 @@ public final class Wire {
             long bootNanos,
             long epoch,
             List<FileIdentity> files,
-            byte[] vdso) {
+            byte[] vdso,
+            Identity source) {
         /** Copies the list. */
         public Prepare {
             files = List.copyOf(files);
@@ -111,7 +114,10 @@ public final class Wire {
                 .putLong(p.epoch())
                 .putInt(p.files().size());
         p.files().forEach(f -> put(w, f));
-        return w.putBytes(p.vdso()).payload();
+        return w.putBytes(p.vdso())
+                .putString(p.source().site())
+                .putString(p.source().name())
+                .payload();
     }
 
     /** Decodes the data for an empty body. */
@@ -127,7 +133,9 @@ public final class Wire {
         for (int i = count(r, 8); i > 0; i--) {
             files.add(fileIdentity(r));
         }
-        return new Prepare(home, pid, uid, gid, monotonic, boot, epoch, files, r.bytes(MAX_BLOCK_BYTES));
+        byte[] vdso = r.bytes(MAX_BLOCK_BYTES);
+        Identity source = Identity.node(r.string(MAX_TEXT_BYTES), r.string(MAX_TEXT_BYTES));
+        return new Prepare(home, pid, uid, gid, monotonic, boot, epoch, files, vdso, source);
     }
 
     /**

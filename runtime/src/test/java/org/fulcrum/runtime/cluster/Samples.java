@@ -30,6 +30,7 @@ import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.platform.SiteUser;
+import org.fulcrum.runtime.security.Identity;
 
 /** One sample of each kind of message. Each field has a different value than the fields next to it. */
 final class Samples {
@@ -53,7 +54,13 @@ final class Samples {
         all.put(
                 "MailQuestion",
                 new ControlMessage.MailQuestion(
-                        30, new MailboxQuery(new Address("n2", 12, 7), new Address("n1", 4711, 99), "a", 1000)));
+                        30,
+                        new MailboxQuery(
+                                new Address("n2", 12, 7),
+                                new Address("n1", 4711, 99),
+                                "a",
+                                1000,
+                                Identity.node("b", "n3"))));
         all.put(
                 "MailPlaced",
                 new ControlMessage.MailAnswer(

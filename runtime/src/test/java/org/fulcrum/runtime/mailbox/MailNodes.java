@@ -8,11 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.postal.mailbox.Address;
+import org.fulcrum.runtime.security.ClusterKey;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.StreamServer;
 
 /** Runs the post offices of several nodes on one machine, with real streams between them and mailboxes in files. */
 final class MailNodes implements AutoCloseable {
     static final int USER = 0;
+    private static final ClusterKey KEY = ClusterKey.create();
 
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
     private final Map<Address, MailboxLocation> locations = new ConcurrentHashMap<>();
@@ -27,13 +31,15 @@ final class MailNodes implements AutoCloseable {
 
     /** One node with its stream port, its mailboxes and its post office. */
     final class Node implements MailboxLocator {
-        final StreamServer server = new StreamServer(InetAddress.getLoopbackAddress(), 0);
+        final StreamServer server;
         final Mailboxes mailboxes;
         private final String name;
         private PostOffice office;
 
         private Node(String name) throws IOException {
             this.name = name;
+            server = new StreamServer(
+                    InetAddress.getLoopbackAddress(), 0, Credentials.of(KEY, Identity.node("a", name)));
             mailboxes = new Mailboxes(directory.resolve(name), name, "a");
             Path unusedDirectory = mailboxes.userDirectory(USER, USER);
             office = new PostOffice(name, "127.0.0.1", mailboxes, server, this);

@@ -18,6 +18,8 @@ import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +35,7 @@ class AdmissionTest {
     private final Admission admission;
 
     AdmissionTest(@TempDir Path run) throws IOException {
-        server = new StreamServer(InetAddress.getLoopbackAddress(), 0);
+        server = new StreamServer(InetAddress.getLoopbackAddress(), 0, Credentials.off(Identity.node("a", "n2")));
         GuestBodies host = new GuestBodies(
                 server, new FileHashes(run), Path.of("/nonexistent"), new Mailboxes(run, "n2", "a"), () -> {});
         EngineSettings settings = new EngineSettings(
@@ -76,7 +78,7 @@ class AdmissionTest {
         Reservation.Reply first = ask(1, 40);
         Reservation.Reply second = ask(2, 40);
         assertTrue(first.accepted() && second.accepted());
-        assertEquals(32, first.token().length());
+        assertEquals(32, first.token().indexOf('@'));
         assertFalse(first.token().equals(second.token()));
     }
 
@@ -115,7 +117,7 @@ class AdmissionTest {
     void missingProcessorFeatureCanBeAllowed() {
         Reservation.Reply reply = ask(1, 1, new Reservation.Cpu(List.of("levitation"), List.of(), true));
         assertTrue(reply.accepted());
-        assertEquals(32, reply.token().length());
+        assertEquals(32, reply.token().indexOf('@'));
         assertEquals(Reason.Severity.WARNING, reply.reasons().getFirst().severity());
     }
 

@@ -10,14 +10,20 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.security.ClusterKey;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.security.Role;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which connections the stream port accepts. */
@@ -25,12 +31,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StreamServerTest {
     private static final InetAddress HOST = InetAddress.getLoopbackAddress();
     private static final long TOKEN_LIFE_MILLIS = 60_000;
+    private static final String INVALID = "unknown, used or expired";
+    private static final ClusterKey KEY = ClusterKey.create();
+    private static final ClusterKey PARTNER_KEY = ClusterKey.create();
+    private static final Credentials ISSUER = Credentials.of(KEY, Identity.node("a", "n1"), Map.of("b", PARTNER_KEY));
+    private static final Credentials HOLDER = Credentials.of(KEY, Identity.node("a", "n2"));
+    private static final Credentials PARTNER = Credentials.of(PARTNER_KEY, Identity.node("b", "n2"), Map.of("a", KEY));
 
     private final StreamServer server;
     private final BlockingQueue<FrameStream> accepted = new LinkedBlockingQueue<>();
 
     StreamServerTest() throws IOException {
-        server = new StreamServer(HOST, 0);
+        server = new StreamServer(HOST, 0, ISSUER);
     }
 
     @AfterEach
@@ -40,17 +52,86 @@ class StreamServerTest {
     }
 
     private String issueToken(int purpose, long lifeMillis) {
-        return server.issueToken(purpose, lifeMillis, accepted::add);
+        return server.issueToken(purpose, HOLDER.self(), lifeMillis, accepted::add);
     }
 
     private void open(String token, int purpose) throws IOException {
-        StreamServer.open(HOST.getHostAddress(), server.port(), token, purpose).close();
+        open(HOLDER, token, purpose);
+    }
+
+    private void open(Credentials caller, String token, int purpose) throws IOException {
+        new StreamClient(caller)
+                .open(HOST.getHostAddress(), server.port(), token, purpose)
+                .close();
     }
 
     private void assertRefused(String token, int purpose) {
-        IOException refused = assertThrows(IOException.class, () -> open(token, purpose));
-        assertTrue(String.valueOf(refused.getMessage()).contains("unknown or expired token"), refused.getMessage());
+        assertRefused(HOLDER, token, purpose, INVALID);
+    }
+
+    private void assertRefused(Credentials caller, String token, int purpose, String reason) {
+        IOException refused = assertThrows(StreamServer.Refused.class, () -> open(caller, token, purpose));
+        assertTrue(String.valueOf(refused.getMessage()).contains(reason), refused.getMessage());
         assertEquals(0, accepted.size());
+    }
+
+    private void assertOnlyHolderConnects(String token, int purpose) throws Exception {
+        for (Credentials other : List.of(
+                PARTNER,
+                Credentials.of(KEY, Identity.node("a", "n3")),
+                Credentials.of(KEY, Identity.person("a", "n2", Role.ADMIN)))) {
+            assertRefused(other, token, purpose, "not issued to " + other.self());
+        }
+        assertRefused(Credentials.off(HOLDER.self()), token, purpose, "TLS");
+        assertRefused(Credentials.off(HOLDER.self()), token, Frames.PURPOSE_JOB, "without a certificate");
+        open(token, purpose);
+        accepted.take().close();
+    }
+
+    @Test
+    void ticketIsRefusedForOtherPeersAndRemainsValidForItsHolder() throws Exception {
+        assertOnlyHolderConnects(issueToken(Frames.PURPOSE_PAGES, TOKEN_LIFE_MILLIS), Frames.PURPOSE_PAGES);
+    }
+
+    @Test
+    void onlyTheCertificateOfTheHomeNodeReattaches() throws Exception {
+        String token = server.issueReattachToken(HOLDER.self(), accepted::add);
+        assertOnlyHolderConnects(token, Frames.PURPOSE_REATTACH);
+        open(
+                Credentials.of(KEY, HOLDER.self()),
+                token,
+                Frames.PURPOSE_REATTACH); // a restarted node has a new certificate
+        accepted.take().close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            value = {
+                "purpose, other site, server protects all, client protects all, encrypted",
+                "1, false, false, false, true",
+                "2, false, false, false, false",
+                "4, false, false, false, false",
+                "2, true, false, false, true",
+                "4, true, false, false, true",
+                "2, false, true, false, true",
+                "4, false, false, true, true"
+            })
+    void onlyPagesAndMessagesWithinASiteArePlain(
+            int purpose, boolean otherSite, boolean serverProtects, boolean clientProtects, boolean encrypted)
+            throws Exception {
+        Credentials caller = otherSite ? PARTNER : HOLDER;
+        try (StreamServer node = new StreamServer(HOST, 0, ISSUER, serverProtects)) {
+            String token = node.issueToken(purpose, caller.self(), TOKEN_LIFE_MILLIS, accepted::add);
+            try (FrameStream sender = new StreamClient(caller, clientProtects)
+                            .open(HOST.getHostAddress(), node.port(), token, purpose);
+                    FrameStream receiver = accepted.take()) {
+                assertEquals(encrypted, sender.socket().isEncrypted());
+                sender.send(1, 0, Wire.text("data"));
+                receiver.receive();
+                assertEquals("data", Wire.text(receiver.payload()));
+            }
+        }
     }
 
     @Test
@@ -63,8 +144,8 @@ class StreamServerTest {
 
     @Test
     void unknownExpiredAndRevokedTokensAreRefused() {
-        assertRefused("", Frames.PURPOSE_PAGES);
-        assertRefused("0123456789abcdef0123456789abcdef", Frames.PURPOSE_PAGES);
+        assertRefused(Tickets.token("", ISSUER.self()), Frames.PURPOSE_PAGES);
+        assertRefused(Tickets.token("0123456789abcdef0123456789abcdef", ISSUER.self()), Frames.PURPOSE_PAGES);
         assertRefused(issueToken(Frames.PURPOSE_PAGES, -1), Frames.PURPOSE_PAGES);
         String revoked = issueToken(Frames.PURPOSE_PAGES, TOKEN_LIFE_MILLIS);
         server.revokeToken(revoked);

@@ -26,6 +26,7 @@ import org.fulcrum.runtime.platform.ThreadScheduling;
 import org.fulcrum.runtime.platform.ThreadTimer;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.platform.VmaFlag;
+import org.fulcrum.runtime.security.Identity;
 import org.junit.jupiter.api.Test;
 
 /** Checks that data of a move is decoded as it was encoded, and that damaged data is rejected with limited memory. */
@@ -93,10 +94,18 @@ class WireTest {
     @Test
     void prepareRequestIsDecodedAsItWasEncoded() throws FrameException {
         Wire.Prepare request = new Wire.Prepare(
-                "n1", 57, 1000, 100, 123, 456, 3, List.of(new FileIdentity("/usr/bin/x", 10, "1:2", "ab")), new byte[] {
-                    1, 2, 3
-                });
+                "n1",
+                57,
+                1000,
+                100,
+                123,
+                456,
+                3,
+                List.of(new FileIdentity("/usr/bin/x", 10, "1:2", "ab")),
+                new byte[] {1, 2, 3},
+                Identity.node("b", "n3"));
         Wire.Prepare decoded = Wire.prepare(new FrameReader(Wire.prepare(request)));
+        assertEquals(request.source(), decoded.source());
         assertEquals(request.files(), decoded.files());
         assertArrayEquals(request.vdso(), decoded.vdso());
         assertArrayEquals(Wire.prepare(request), Wire.prepare(decoded));
