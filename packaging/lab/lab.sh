@@ -664,7 +664,8 @@ status_json() {
 }
 
 console_arguments() {
-  printf '%s\n' --cluster "$(site_of n1)" --bind "$(address "$console_host")" --seeds "$(seeds "$(site_of n1)" 7800)"
+  printf '%s\n' --cluster "$(site_of n1)" --bind "$(address "$console_host")" --seeds "$(seeds "$(site_of n1)" 7800)" \
+    --key "$state/n1/cluster.key"
 }
 
 # --- ending a lab -----------------------------------------------------------------------------------------------------

@@ -96,9 +96,14 @@ final class ConnectionForm extends StackPane {
         seeds.setText(String.join(", ", settings.seeds()));
         name.setText(settings.name());
         bind.setText(settings.bindAddress());
+        showBusy("Joining…");
+    }
+
+    /** Shows what the console is waiting for. */
+    void showBusy(String text) {
         join.setDisable(true);
         busy.setVisible(true);
-        message.setText("Joining…");
+        message.setText(text);
     }
 
     /** Shows why the console could not join the cluster. The user can then change the form and try again. */

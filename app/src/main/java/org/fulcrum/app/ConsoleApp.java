@@ -2,8 +2,10 @@ package org.fulcrum.app;
 
 import java.io.IOException;
 import java.time.Clock;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import javafx.application.Application;
 import javafx.application.Platform;
 import javafx.scene.Scene;
@@ -12,7 +14,7 @@ import javafx.stage.Stage;
 import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.ConnectionSettings;
 import org.fulcrum.runtime.api.Connector;
-import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ConsoleKey;
 import org.fulcrum.views.kit.Answer;
 import org.fulcrum.views.kit.SnapshotFeed;
 import org.fulcrum.views.kit.Theme;
@@ -33,6 +35,7 @@ public final class ConsoleApp extends Application {
     private @Nullable ConsoleContent content;
     private @Nullable SnapshotFeed screenshotFeed;
     private @Nullable Connection connection;
+    private ConsoleKey key = new ConsoleKey.Default();
     private boolean stopped;
 
     @Override
@@ -55,11 +58,16 @@ public final class ConsoleApp extends Application {
     }
 
     private void showConnectionForm() {
-        ConnectionForm form = new ConnectionForm(preferences, this::join);
+        ConnectionForm form = new ConnectionForm(preferences, settings -> join(settings.withKey(key)));
         this.form = form;
         root.getChildren().setAll(form);
         try {
-            options.settings().ifPresent(this::join);
+            key = options.key();
+            if (options.login != null) {
+                logIn(form, options.login);
+            } else {
+                options.settings().ifPresent(this::join);
+            }
         } catch (IOException | IllegalArgumentException unreadable) {
             String source = options.config == null ? "" : " from " + options.config;
             form.showFailure("cannot read the connection settings" + source + ": " + unreadable.getMessage());
@@ -70,49 +78,58 @@ public final class ConsoleApp extends Application {
         if (form != null) {
             form.showJoining(settings);
         }
-        Answer.deliver(
-                CompletableFuture.supplyAsync(() -> connect(settings), Thread::startVirtualThread),
-                Platform::runLater,
-                newConnection -> connected(settings, newConnection),
-                why -> joinFailed(settings, why));
+        connect(() -> Connector.find().connect(settings), newConnection -> {
+            preferences.cluster(settings.cluster(), settings.seeds());
+            showCluster(
+                    newConnection,
+                    "cluster %s, joined as %s through %s"
+                            .formatted(settings.cluster(), settings.name(), String.join(", ", settings.seeds())));
+        });
     }
 
-    private static Connection connect(ConnectionSettings settings) {
+    private void logIn(ConnectionForm shown, String login) {
+        shown.showBusy("Logging in at " + login + "…");
+        connect(
+                () -> Connector.find().connectAt(login),
+                newConnection -> showCluster(newConnection, "connected through ssh at " + login));
+    }
+
+    private void connect(Callable<Connection> attempt, Consumer<Connection> connected) {
+        Answer.deliver(
+                CompletableFuture.supplyAsync(() -> open(attempt), Thread::startVirtualThread),
+                Platform::runLater,
+                newConnection -> {
+                    if (stopped) {
+                        newConnection.close();
+                    } else {
+                        connected.accept(newConnection);
+                    }
+                },
+                this::connectingFailed);
+    }
+
+    private static Connection open(Callable<Connection> attempt) {
         try {
-            return Connector.find().connect(settings);
-        } catch (OperatorException refused) {
+            return attempt.call();
+        } catch (Exception refused) {
             throw new CompletionException(refused);
         }
     }
 
-    private void connected(ConnectionSettings settings, Connection newConnection) {
-        if (stopped) {
-            newConnection.close();
-        } else {
-            showCluster(settings, newConnection);
-        }
-    }
-
-    private void joinFailed(ConnectionSettings settings, String why) {
-        LOG.warn(
-                "cannot join cluster {} through seeds {}, showing the connection form again: {}",
-                settings.cluster(),
-                settings.seeds(),
-                why);
+    private void connectingFailed(String why) {
+        LOG.warn("cannot join the cluster, showing the connection form again: {}", why);
         if (form != null) {
             form.showFailure(why);
         }
     }
 
-    private void showCluster(ConnectionSettings settings, Connection newConnection) {
+    private void showCluster(Connection newConnection, String description) {
         connection = newConnection;
         form = null;
-        preferences.cluster(settings.cluster(), settings.seeds());
         ConsoleContent newContent =
                 new ConsoleContent(newConnection, Clock.systemUTC(), Platform::runLater, this::toggleTheme);
         newContent.showTheme(theme);
-        newContent.showConnection("cluster %s, joined as %s through %s"
-                .formatted(settings.cluster(), settings.name(), String.join(", ", settings.seeds())));
+        newContent.showConnection(description);
         content = newContent;
         root.getChildren().setAll(newContent);
         if (options.screenshot != null) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import org.fulcrum.runtime.api.ConnectionSettings;
+import org.fulcrum.runtime.api.ConsoleKey;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -25,7 +26,7 @@ final class ConsoleOptions {
             names = "--config",
             paramLabel = "FILE",
             description = "file with the keys of a node's configuration (seeds, cluster.name, node.name, bind.address,"
-                    + " cluster.port); the options below override the file")
+                    + " cluster.port, cluster.key, security); the options below override the file")
     @Nullable
     Path config;
 
@@ -50,6 +51,30 @@ final class ConsoleOptions {
             description = "local IP address, or auto to select it automatically")
     @Nullable
     String bind;
+
+    @Option(
+            names = "--certificate",
+            paramLabel = "FILE",
+            description = "file from `fulcrum key person` (default: ~/.config/fulcrum/person.pem)")
+    @Nullable
+    Path certificate;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "cluster key to use instead of a certificate (default: /etc/fulcrum/cluster.key)")
+    @Nullable
+    Path clusterKey;
+
+    @Option(names = "--insecure", description = "join a cluster with security=off")
+    boolean insecure;
+
+    @Option(
+            names = "--at",
+            paramLabel = "[USER@]HOST[:SOCKET]",
+            description = "reach the node on HOST through ssh instead of joining; needs no certificate")
+    @Nullable
+    String login;
 
     @Option(names = "--theme", paramLabel = "light|dark", description = "theme for this run (default: the last chosen)")
     @Nullable
@@ -111,7 +136,24 @@ final class ConsoleOptions {
                 firstSet(cluster, file.getProperty("cluster.name"), "fulcrum"),
                 firstSet(bind, file.getProperty("bind.address"), "auto"),
                 port(file.getProperty("cluster.port", "0")),
-                seedList));
+                seedList,
+                key()));
+    }
+
+    /** Returns the key that the command line or the configuration file names. */
+    ConsoleKey key() throws IOException {
+        if (certificate != null) {
+            return new ConsoleKey.Person(certificate);
+        }
+        if (clusterKey != null) {
+            return new ConsoleKey.Cluster(clusterKey);
+        }
+        Properties file = read(config);
+        if (insecure || file.getProperty("security", "").strip().equals("off")) {
+            return new ConsoleKey.None();
+        }
+        String path = file.getProperty("cluster.key", "").strip();
+        return path.isEmpty() ? new ConsoleKey.Default() : new ConsoleKey.Cluster(Path.of(path));
     }
 
     /**

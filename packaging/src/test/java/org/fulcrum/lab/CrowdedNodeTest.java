@@ -35,7 +35,7 @@ class CrowdedNodeTest {
                 time.sleep(1)
                 for caller in callers: caller.close()
                 exit(program.wait())
-                """.formatted(LocalServer.MAX_CONNECTIONS);
+                """.formatted(LocalServer.MAX_ROOT_CONNECTIONS);
         assertEquals(
                 "started\n", lab.exec("n3", "/usr/bin/python3", "-c", script).requireSuccess());
     }

@@ -29,17 +29,13 @@ public final class ScriptedOperator implements Operator {
     public final List<ProcessRequest<MoveResult>> moveRequests = Collections.synchronizedList(new ArrayList<>());
     /** A request to cordon, drain or open a node. */
     public record NodeRequest(
-            String node,
-            NodeAvailability.Order order,
-            String reason,
-            String by,
-            CompletableFuture<NodeAvailability> answer) {}
+            String node, NodeAvailability.Order order, String reason, CompletableFuture<NodeAvailability> answer) {}
 
     /** A request to change the policy. */
-    public record PolicyRequest(Map<String, String> changes, String by, CompletableFuture<PolicySnapshot> answer) {}
+    public record PolicyRequest(Map<String, String> changes, CompletableFuture<PolicySnapshot> answer) {}
 
     /** A request to detach or attach a site. */
-    public record SiteRequest(String site, SiteOrder order, String by, CompletableFuture<PolicySnapshot> answer) {}
+    public record SiteRequest(String site, SiteOrder order, CompletableFuture<PolicySnapshot> answer) {}
 
     public final List<NodeRequest> nodeRequests = Collections.synchronizedList(new ArrayList<>());
     public final List<CompletableFuture<DrainPlan>> planRequests = Collections.synchronizedList(new ArrayList<>());
@@ -83,9 +79,8 @@ public final class ScriptedOperator implements Operator {
     }
 
     @Override
-    public CompletableFuture<NodeAvailability> orderNode(
-            String node, NodeAvailability.Order order, String reason, String by) {
-        NodeRequest request = new NodeRequest(node, order, reason, by, new CompletableFuture<>());
+    public CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason) {
+        NodeRequest request = new NodeRequest(node, order, reason, new CompletableFuture<>());
         nodeRequests.add(request);
         return request.answer();
     }
@@ -98,15 +93,15 @@ public final class ScriptedOperator implements Operator {
     }
 
     @Override
-    public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes, String by) {
-        PolicyRequest request = new PolicyRequest(changes, by, new CompletableFuture<>());
+    public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes) {
+        PolicyRequest request = new PolicyRequest(changes, new CompletableFuture<>());
         policyRequests.add(request);
         return request.answer();
     }
 
     @Override
-    public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order, String by) {
-        SiteRequest request = new SiteRequest(site, order, by, new CompletableFuture<>());
+    public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order) {
+        SiteRequest request = new SiteRequest(site, order, new CompletableFuture<>());
         siteRequests.add(request);
         return request.answer();
     }

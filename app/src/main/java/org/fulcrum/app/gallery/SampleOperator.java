@@ -82,8 +82,7 @@ final class SampleOperator implements Operator {
     }
 
     @Override
-    public CompletableFuture<NodeAvailability> orderNode(
-            String node, NodeAvailability.Order order, String reason, String by) {
+    public CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason) {
         return refuse();
     }
 
@@ -93,12 +92,12 @@ final class SampleOperator implements Operator {
     }
 
     @Override
-    public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes, String by) {
+    public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes) {
         return refuse();
     }
 
     @Override
-    public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order, String by) {
+    public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order) {
         return refuse();
     }
 

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.api;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Preview of a drain: which programs would leave a node, where they would go, and which programs would stay.
@@ -41,5 +43,23 @@ public record DrainPlan(
     /** Returns the maximum amount of memory that the drain transfers, bytes. */
     public long bytes() {
         return departures.stream().mapToLong(Departure::bytes).sum();
+    }
+
+    /** Returns this plan with the command lines that a snapshot has. */
+    public DrainPlan withCommandsOf(ClusterSnapshot snapshot) {
+        Map<ProcessKey, String> lines = new HashMap<>();
+        snapshot.processes().stream().filter(p -> !p.command().isEmpty()).forEach(p -> lines.put(p.key(), p.command()));
+        return new DrainPlan(
+                node,
+                departures.stream()
+                        .map(d -> new Departure(
+                                d.process(), lines.getOrDefault(d.process(), d.command()), d.to(), d.bytes()))
+                        .toList(),
+                blocked.stream()
+                        .map(b -> new BlockedProgram(
+                                b.process(), lines.getOrDefault(b.process(), b.command()), b.reason()))
+                        .toList(),
+                deputies,
+                seconds);
     }
 }

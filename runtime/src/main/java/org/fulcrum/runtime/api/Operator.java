@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * Implementations are thread-safe. Methods that return a future do not block the caller.
  */
 public interface Operator {
-    /** Returns a new snapshot. May wait up to about 500 ms for other members to send their lists of processes. */
+    /** Returns a new snapshot. May wait up to 2.5 s for other members to send their lists of processes. */
     ClusterSnapshot snapshot();
 
     /**
@@ -35,8 +35,8 @@ public interface Operator {
     }
 
     /**
-     * Changes what nodes may do with a process. Only the owner and root may do this, and some changes only root. The
-     * future may fail with {@link OperatorException}.
+     * Changes what nodes may do with a process. Some changes require the role admin. The future may fail with
+     * {@link OperatorException}.
      *
      * @return the terms that apply from now on
      */
@@ -46,37 +46,33 @@ public interface Operator {
     CompletableFuture<ProcessKey> adopt(int pid);
 
     /**
-     * Orders a node to accept no more processes, to send away its processes, or to accept processes again. Only root
-     * may do this. The future may fail with {@link OperatorException}.
-     *
-     * @param by user and node that give the order, for display only
+     * Orders a node to accept no more processes, to send away its processes, or to accept processes again. Requires the
+     * role operator. The future may fail with {@link OperatorException}.
      */
-    CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason, String by);
+    CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason);
 
     /**
-     * Returns a preview of a drain and moves nothing. Only root may do this. The future may fail with
+     * Returns a preview of a drain and moves nothing. Requires the role operator. The future may fail with
      * {@link OperatorException}.
      */
     CompletableFuture<DrainPlan> drainPlan(String node);
 
     /**
-     * Changes the policy of the whole cluster. Only root may do this. The future may fail with
+     * Changes the policy of the whole cluster. Requires the role admin. The future may fail with
      * {@link OperatorException}.
      *
      * @param changes new values by name: {@code automation}, {@code aggressiveness}, and single parameters
-     * @param by user and node that give the order, for display only
      */
-    CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes, String by);
+    CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes);
 
     /**
      * Detaches another site from the local site, or attaches the other site again. The order applies to all nodes of
-     * the local site. Only root may do this. The future may fail with {@link OperatorException}.
+     * the local site. Requires the role admin. The future may fail with {@link OperatorException}.
      *
      * @param site name of the other site, or {@code all}
-     * @param by user and node that give the order, for display only
      * @return the changed policy, which contains the names of the detached sites
      */
-    CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order, String by);
+    CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order);
 
     /** An active subscription to snapshots. */
     interface Subscription extends AutoCloseable {

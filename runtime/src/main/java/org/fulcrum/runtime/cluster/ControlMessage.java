@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.cluster;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
@@ -8,6 +9,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.JobOwner;
 import org.fulcrum.runtime.job.JobTicket;
@@ -41,11 +43,17 @@ public sealed interface ControlMessage {
     record VersionedPolicy(long version, String node, String by, long sinceMillis, String text)
             implements ControlMessage {}
 
-    /** A question to one member. The asking member gives each of its questions a unique number. */
+    /**
+     * A question to one node. It travels in a {@link Request}, never through the group. The asking member gives each of
+     * its questions a unique number.
+     */
     sealed interface Question extends ControlMessage {
         /** Returns the number of this question. The answer carries the same number. */
         long id();
     }
+
+    /** A question that only nodes may ask. */
+    sealed interface NodeQuestion extends Question {}
 
     /** An answer to a {@link Question}. */
     sealed interface Answer extends ControlMessage {
@@ -59,60 +67,75 @@ public sealed interface ControlMessage {
     /**
      * Asks for the preflight of a process. The receiver is the home node of the process.
      *
-     * @param uid user id of the person who asks
      * @param pid the process
      * @param destination word of {@link org.fulcrum.runtime.api.Destination}; empty to run only the checks that need no
      *     target
      */
-    record ExplainQuestion(long id, int uid, int pid, Optional<String> destination) implements Question {}
+    record ExplainQuestion(long id, int pid, Optional<String> destination) implements Question {}
 
     /**
      * Orders the move of a process. The receiver is the home node of the process.
      *
      * @param order conditions of the move, for example whether the target's processor may lack features
      */
-    record MoveQuestion(long id, int uid, int pid, String destination, MoveOrder order) implements Question {}
+    record MoveQuestion(long id, int pid, String destination, MoveOrder order) implements Question {}
 
     /**
      * Asks whether the receiver would accept a process. If the request has a move number, the receiver also reserves
      * the place.
      */
-    record ReserveQuestion(long id, Reservation.Request request) implements Question {}
+    record ReserveQuestion(long id, Reservation.Request request) implements NodeQuestion {}
 
     /** Asks the receiver to become the home node of a new job. */
-    record JobQuestion(long id, JobOwner owner) implements Question {}
+    record JobQuestion(long id, JobOwner owner) implements NodeQuestion {}
 
     /** Answer to {@link JobQuestion}. */
     record JobAnswer(long id, JobTicket ticket) implements Answer {}
 
     /** Asks whether the receiver has these files. */
-    record FilesQuestion(long id, SiteUser user, List<FileIdentity> files) implements Question {}
+    record FilesQuestion(long id, SiteUser user, List<FileIdentity> files) implements NodeQuestion {}
 
     /** Answer to {@link FilesQuestion}: one result per file, in the same order. */
     record FilesAnswer(long id, List<FileIdentity.Match> matches) implements Answer {}
 
     /** Asks the receiver where a mailbox is. */
-    record MailQuestion(long id, MailboxQuery query) implements Question {}
+    record MailQuestion(long id, MailboxQuery query) implements NodeQuestion {}
 
-    /**
-     * Orders the receiver to change its own availability: cordon, drain or open.
-     *
-     * @param uid user id of the person who asks
-     * @param by user and node that ask, for display
-     */
-    record AvailabilityQuestion(long id, int uid, NodeAvailability.Order order, String reason, String by)
-            implements Question {}
+    /** Orders the receiver to change its own availability: cordon, drain or open. */
+    record AvailabilityQuestion(long id, NodeAvailability.Order order, String reason) implements Question {}
 
     /** Asks which processes would leave the receiver if the receiver was drained. */
-    record PlanQuestion(long id, int uid) implements Question {}
+    record PlanQuestion(long id) implements Question {}
 
     /**
      * Orders a change of a process's terms, for example whether nodes may move the process automatically. The receiver
      * is the home node of the process.
-     *
-     * @param uid user id of the person who asks
      */
-    record TermsQuestion(long id, int uid, int pid, ProcessTerms.Change change) implements Question {}
+    record TermsQuestion(long id, int pid, ProcessTerms.Change change) implements Question {}
+
+    /** Orders a change of the policy. Any node of the site can be the receiver. */
+    record PolicyQuestion(long id, Map<String, String> changes) implements Question {}
+
+    /** Orders the receiver's site to detach or attach another site. */
+    record SiteQuestion(long id, String site, SiteOrder order) implements Question {}
+
+    /** Orders the receiver's site to refuse the certificates of a node or person, or to accept them again. */
+    record ForbidQuestion(long id, String name, boolean forbidden) implements Question {}
+
+    /** Answer to the three orders that change the policy: the policy after the change. */
+    record PolicyAnswer(long id, VersionedPolicy policy) implements Answer {}
+
+    /** Asks which keys the receiver has loaded. */
+    record KeysQuestion(long id) implements Question {}
+
+    /** Answer to {@link KeysQuestion}. */
+    record KeysAnswer(long id, String fingerprint) implements Answer {}
+
+    /** Asks for the command lines of the receiver's processes. Reports carry only the names of programs. */
+    record CommandsQuestion(long id) implements Question {}
+
+    /** Answer to {@link CommandsQuestion}. A line lacks its arguments if the caller may not see them. */
+    record CommandsAnswer(long id, List<ProcessCommand> commands) implements Answer {}
 
     /** Answer to {@link TermsQuestion}: the terms after the change. */
     record TermsAnswer(long id, ProcessTerms terms) implements Answer {}

@@ -168,11 +168,6 @@ final class Group implements AutoCloseable {
         send(new BytesMessage(member, bytes).setFlag(Message.Flag.OOB, Message.Flag.NO_RELIABILITY));
     }
 
-    /** Sends a message to one member reliably. */
-    void sendTo(Address member, ControlMessage message) throws WireException {
-        send(new BytesMessage(member, codec.encode(message)).setFlag(Message.Flag.OOB));
-    }
-
     private void send(Message message) throws WireException {
         try {
             channel.send(message);

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
+import org.fulcrum.runtime.security.Credentials;
 
 /**
  * Settings with which a member joins the cluster.
@@ -14,7 +15,7 @@ import java.util.Optional;
  * @param bindAddress IP address of this member
  * @param port group port of this member; 0 selects a free port
  * @param seeds members through which this member joins; empty to found a cluster
- * @param tls protection of the connections
+ * @param credentials certificate of this member, and the CAs that it trusts
  * @param relay settings of the relay to other sites; empty if there are no other sites
  * @param relayUnknown whether the member does not know if the cluster has a relay to other sites; true for a console
  */
@@ -24,7 +25,7 @@ public record GroupSettings(
         String bindAddress,
         int port,
         List<Seed> seeds,
-        GroupTls tls,
+        Credentials credentials,
         Optional<RelaySettings> relay,
         boolean relayUnknown) {
     /** Copies the seeds. */
@@ -41,7 +42,8 @@ public record GroupSettings(
             return this;
         }
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(bindAddress))) {
-            return new GroupSettings(name, cluster, bindAddress, free.getLocalPort(), seeds, tls, relay, relayUnknown);
+            return new GroupSettings(
+                    name, cluster, bindAddress, free.getLocalPort(), seeds, credentials, relay, relayUnknown);
         }
     }
 
@@ -52,6 +54,13 @@ public record GroupSettings(
     Optional<GroupSettings> gatewayGroup() {
         return relay.filter(RelaySettings::gatewayCandidate)
                 .map(g -> new GroupSettings(
-                        name, SiteBridge.NAME, bindAddress, g.port(), g.gateways(), tls, Optional.empty(), false));
+                        name,
+                        SiteBridge.NAME,
+                        bindAddress,
+                        g.port(),
+                        g.gateways(),
+                        credentials,
+                        Optional.empty(),
+                        false));
     }
 }

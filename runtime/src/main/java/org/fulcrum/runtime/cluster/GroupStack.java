@@ -9,19 +9,17 @@ import org.jgroups.protocols.relay.RELAY3;
 import org.jgroups.protocols.relay.SiteUUID;
 import org.jgroups.protocols.relay.config.RelayConfig;
 import org.jgroups.stack.ProtocolStack;
-import org.jgroups.util.UUID;
 
 /**
- * Creates JGroups channels with their protocol stack. The transport is TCP. A member is suspected to have failed if its
- * connection breaks or if it is silent for 8 s.
+ * Creates JGroups channels with their protocol stack. The transport is TCP with {@link GroupTls}. A member is suspected
+ * to have failed if its connection breaks or if it is silent for 8 s.
  *
  * <p>The stack does not contain JGroups' flow control protocols UFC and MFC, because a channel with them loops forever
  * after a reconnect. The stack also does not contain FD_SOCK2, because this protocol for failure detection opens a
  * second port without encryption. The diagnostic port is switched off.
  *
- * <p>A message that is lost with a broken connection is sent again after 500 ms, because questions time out after
- * {@link OpenQuestions#ANSWER_TIMEOUT_MILLIS}. A message longer than {@link #MAX_FRAME_BYTES} closes the connection on
- * which it arrives.
+ * <p>If two members connect to each other at once, JGroups drops one connection with its messages. So a joining member
+ * asks its seeds three times. A message longer than {@link #MAX_FRAME_BYTES} closes the connection on which it arrives.
  */
 final class GroupStack {
     /** Max size of a frame from a peer, in bytes. A frame has one or more fragments and JGroups' headers. */
@@ -47,7 +45,8 @@ final class GroupStack {
         if (settings.relayUnknown()) {
             // Members with the relay protocol RELAY3 do not answer members whose address has no site. Members without
             // RELAY3 accept addresses with a site, too.
-            channel.addAddressGenerator(() -> new SiteUUID(UUID.randomUUID(), settings.name(), settings.cluster()));
+            channel.addAddressGenerator(
+                    () -> new SiteUUID(ConsoleAddress.create(), settings.name(), settings.cluster()));
         }
         if (settings.relay().isEmpty()) {
             return channel;
@@ -77,7 +76,13 @@ final class GroupStack {
     static JChannel channelWithoutRelay(GroupSettings settings) throws Exception {
         JavaObjectFilter.install();
         byte[] xml = xml(settings).getBytes(StandardCharsets.UTF_8);
-        return new JChannel(new ByteArrayInputStream(xml)).name(settings.name()).setDiscardOwnMessages(true);
+        JChannel channel = new JChannel(new ByteArrayInputStream(xml))
+                .name(settings.name())
+                .setDiscardOwnMessages(true);
+        if (settings.credentials().enabled()) {
+            GroupTls.install(channel, settings);
+        }
+        return channel;
     }
 
     static String xml(GroupSettings s) {
@@ -87,10 +92,10 @@ final class GroupStack {
             <config xmlns="urn:org:jgroups">
               <TCP bind_addr="%s" bind_port="%d" port_range="0" tcp_nodelay="true" max_length="%d"
                    sock_conn_timeout="300ms" peer_addr_read_timeout="2s" bundler_type="transfer-queue"
-                   bundler.max_size="%d" buffered_input_stream_size="8192" buffered_output_stream_size="65536"
+                   bundler.max_size="%d" buffered_input_stream_size="%d" buffered_output_stream_size="65536"
                    enable_suspect_events="true" use_virtual_threads="false" diag.enabled="false"
-                   thread_pool.min_threads="0" thread_pool.max_threads="64" %s/>
-              <TCPPING initial_hosts="%s" port_range="0" async_discovery="true"/>
+                   thread_pool.min_threads="0" thread_pool.max_threads="64"/>
+              <TCPPING initial_hosts="%s" port_range="0" async_discovery="true" num_discovery_runs="3"/>
               <MERGE3 min_interval="4s" max_interval="10s"/>
               <FD_ALL3 timeout="8s" interval="2s"/>
               <VERIFY_SUSPECT2 timeout="500ms"/>
@@ -105,12 +110,13 @@ final class GroupStack {
                         s.port(),
                         MAX_FRAME_BYTES,
                         BUNDLE_BYTES,
-                        s.tls().attributes(),
+                        // GroupSocket must see each read. TLS has a buffer of its own.
+                        s.credentials().enabled() ? 0 : 8192,
                         escape(initialHosts),
                         FRAGMENT_BYTES);
     }
 
-    static String escape(String text) {
+    private static String escape(String text) {
         return text.replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
     }
 }

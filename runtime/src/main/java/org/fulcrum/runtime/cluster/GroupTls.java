@@ -1,36 +1,101 @@
 package org.fulcrum.runtime.cluster;
 
-import java.nio.file.Path;
-import java.util.Optional;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
+import org.jgroups.JChannel;
+import org.jgroups.protocols.TCP;
+import org.jgroups.util.DefaultSocketFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Protection of the group's connections: mutual TLS or plain TCP.
- *
- * @param keys key store and trust store for mutual TLS; empty for plain TCP, which is safe only in a trusted network
+ * Creates the TLS sockets of a channel, and decides which certificates may join it. The factory of
+ * {@code org.jgroups.util.TLS} is not used: with it, handshakes run on the one thread that sends and on the one that
+ * accepts, so a single frozen peer would silence this member.
  */
-public record GroupTls(Optional<Keys> keys) {
-    /** Plain TCP. */
-    public static final GroupTls OFF = new GroupTls(Optional.empty());
+final class GroupTls extends DefaultSocketFactory {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupTls.class);
+    private static final int MAX_LOGGED_REFUSALS = 32;
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
+
+    private final Credentials credentials;
+    private final boolean connectsSites;
+    private final TCP transport;
+    private final AtomicReference<Instant> certificateInUse;
+    private final Map<String, Long> loggedAtNanos = new HashMap<>();
+
+    private GroupTls(GroupSettings settings, TCP transport) {
+        this.credentials = settings.credentials();
+        this.connectsSites = settings.cluster().equals(SiteBridge.NAME);
+        this.transport = transport;
+        this.certificateInUse = new AtomicReference<>(credentials.loadedAt());
+    }
+
+    /** Makes a channel use TLS. The channel must not be connected yet. */
+    static void install(JChannel channel, GroupSettings settings) {
+        TCP transport = (TCP) channel.getProtocolStack().getTransport();
+        GroupTls tls = new GroupTls(settings, transport);
+        transport.setSocketFactory(tls);
+        SenderCheck check = new SenderCheck(tls);
+        check.init(transport);
+        transport.msgProcessingPolicy(check);
+    }
+
+    @Override
+    public Socket createSocket(String service) {
+        return new GroupSocket(this);
+    }
+
+    @Override
+    public ServerSocket createServerSocket(String service) throws IOException {
+        return new GroupPort(this);
+    }
+
+    Credentials credentials() {
+        return credentials;
+    }
+
+    /** Returns the peer of a connection, or throws an error that says why the peer cannot be a member. */
+    Identity member(SSLSession session) throws SSLPeerUnverifiedException {
+        Identity peer = credentials.peer(session);
+        if (connectsSites && !peer.isNode()) {
+            throw new SSLPeerUnverifiedException(peer + " is a person; only nodes connect sites");
+        }
+        if (!connectsSites && !peer.site().equals(credentials.self().site())) {
+            throw new SSLPeerUnverifiedException(peer + " belongs to another site; sites connect at site.port");
+        }
+        return peer;
+    }
 
     /**
-     * Key store and trust store, both in PKCS#12 format.
-     *
-     * @param keyStore this member's key and certificate
-     * @param trustStore certificate of the cluster's certificate authority
-     * @param password password of both stores
+     * Closes all connections in an orderly way if this member has a new certificate. JGroups opens them again with the
+     * next message. Otherwise, peers would end the connections when the old certificate expires or its CA is dropped.
      */
-    public record Keys(Path keyStore, Path trustStore, String password) {}
+    void reconnectAfterRenewal() {
+        Instant latest = credentials.loadedAt();
+        if (!certificateInUse.getAndSet(latest).equals(latest)) {
+            Thread.ofVirtual().name("reconnecting").start(() -> transport.clearConnections(true));
+        }
+    }
 
-    /** Returns the TLS attributes for the transport element of JGroups' configuration; empty for plain TCP. */
-    String attributes() {
-        return keys.map(k -> ("tls.enabled=\"true\" tls.client_auth=\"NEED\" tls.protocols=\"TLSv1.3\""
-                                + " tls.keystore_path=\"%s\" tls.keystore_password=\"%s\""
-                                + " tls.truststore_path=\"%s\" tls.truststore_password=\"%s\"")
-                        .formatted(
-                                GroupStack.escape(k.keyStore().toString()),
-                                GroupStack.escape(k.password()),
-                                GroupStack.escape(k.trustStore().toString()),
-                                GroupStack.escape(k.password())))
-                .orElse("");
+    /** Logs a refusal once per 10 min, because a refused member tries again every few seconds. */
+    synchronized void logRefusal(InetAddress peer, String cause) {
+        long now = System.nanoTime();
+        String line = peer.getHostAddress() + ": " + cause;
+        loggedAtNanos.values().removeIf(at -> now - at > LOG_INTERVAL.toNanos());
+        if (loggedAtNanos.size() < MAX_LOGGED_REFUSALS && loggedAtNanos.putIfAbsent(line, now) == null) {
+            LOG.warn("no membership with {}", line);
+        }
     }
 }

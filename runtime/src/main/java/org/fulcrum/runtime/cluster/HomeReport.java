@@ -11,7 +11,7 @@ import org.fulcrum.runtime.api.Residency;
  * @param pid pid of the process on its home node
  * @param uid user id of the owner
  * @param user name of the owner
- * @param command command line of the process
+ * @param command command line of the process; without arguments in reports that the group carries
  * @param node node on which the process runs
  * @param residency whether the process is at home, away or moving
  * @param epoch number of the current live copy of the process; rises with each move
@@ -47,4 +47,27 @@ public record HomeReport(
         int homecomings,
         Optional<String> lastHomecomingCause,
         Optional<LastMove> lastMove,
-        ProcessTerms terms) {}
+        ProcessTerms terms) {
+    HomeReport withCommand(String line) {
+        return new HomeReport(
+                pid,
+                uid,
+                user,
+                line,
+                node,
+                residency,
+                epoch,
+                threads,
+                cpuPercent,
+                demand,
+                cpuSeconds,
+                residentBytes,
+                aliveMillis,
+                moves,
+                forwardedCalls,
+                homecomings,
+                lastHomecomingCause,
+                lastMove,
+                terms);
+    }
+}

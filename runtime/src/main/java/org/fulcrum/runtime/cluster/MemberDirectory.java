@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.security.Identity;
 import org.jgroups.Address;
@@ -17,13 +20,15 @@ import org.jgroups.util.UUID;
  * its end. For each name, the address of the latest known incarnation is stored. Thread-safe.
  */
 final class MemberDirectory {
+    private static final Pattern STREAM_PORT = Pattern.compile("(.+):([0-9]{1,5})");
+
     private final String site;
     private final boolean hasRelay;
     private final Map<String, MemberAddress> addressByName = new ConcurrentHashMap<>();
 
     private volatile Map<UUID, Address> view = Map.of();
 
-    private record MemberAddress(long incarnation, Address address) {}
+    private record MemberAddress(long incarnation, Address address, String streamPort) {}
 
     /**
      * Creates the directory of a member.
@@ -73,30 +78,45 @@ final class MemberDirectory {
         return inView != null ? inView : hasRelay ? new SiteUUID(member, name, site) : member;
     }
 
-    /**
-     * Stores the address from which a member itself has sent a message. Returns whether the member had a different
-     * address before.
-     */
-    boolean storeSender(String name, long incarnation, Address from) {
-        return put(name, new MemberAddress(incarnation, from), 0);
+    /** Stores the addresses of a member from a report that the member itself has sent. */
+    void storeSender(NodeReport report, Address from) {
+        put(report, from, 0);
     }
 
     /**
-     * Stores the address of a member as reported by another member. The report counts only if its incarnation is higher
-     * than the known one. Returns whether the member had a different address before.
+     * Stores the addresses of a member as another member reports them, if the incarnation is higher than the known one.
      */
-    boolean storeReported(String name, long incarnation, Address address) {
-        return put(name, new MemberAddress(incarnation, address), 1);
+    void storeReported(NodeReport report, Address address) {
+        put(report, address, 1);
     }
 
-    private boolean put(String name, MemberAddress place, int minAhead) {
-        MemberAddress before = addressByName.get(name);
-        if (before == null && addressByName.size() >= MemberTable.MAX_MEMBERS) {
-            return false;
+    private void put(NodeReport report, Address address, int minAhead) {
+        if (addressByName.containsKey(report.name()) || addressByName.size() < MemberTable.MAX_MEMBERS) {
+            addressByName.merge(
+                    report.name(),
+                    new MemberAddress(report.incarnation(), address, report.address()),
+                    (known, latest) -> latest.incarnation - known.incarnation >= minAhead ? latest : known);
         }
-        MemberAddress after = addressByName.merge(
-                name, place, (known, latest) -> latest.incarnation - known.incarnation >= minAhead ? latest : known);
-        return before != null && !after.address.equals(before.address);
+    }
+
+    /** Returns where a node answers requests, or throws an error that says why this member cannot ask the node. */
+    RequestStream.Endpoint endpoint(String node) throws OperatorException {
+        MemberAddress known = addressByName.get(node);
+        if (known == null) {
+            throw new OperatorException(
+                    "unknown-node", "no node named " + node + " is known; `fulcrum nodes` lists the known nodes");
+        }
+        String itsSite = otherSite(known.address).orElse(site);
+        if (!canReach(known.address)) {
+            throw new OperatorException(
+                    "other-site",
+                    "node " + node + " belongs to site " + itsSite + "; a console can ask only nodes of its own site");
+        }
+        Matcher port = STREAM_PORT.matcher(known.streamPort);
+        if (!port.matches()) {
+            throw new OperatorException("observer", node + " is a console: it runs no processes and accepts none");
+        }
+        return new RequestStream.Endpoint(Identity.node(itsSite, node), port.group(1), Integer.parseInt(port.group(2)));
     }
 
     /** Removes a member that has left, unless a higher incarnation of this member is known. */

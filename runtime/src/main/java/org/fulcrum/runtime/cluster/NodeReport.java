@@ -1,9 +1,13 @@
 package org.fulcrum.runtime.cluster;
 
 import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.platform.NodeReading;
 
@@ -151,6 +155,35 @@ public record NodeReport(
                 availability,
                 recommendations,
                 partners);
+    }
+
+    /** Returns this report with other command lines. */
+    public NodeReport withCommands(UnaryOperator<ProcessCommand> change) {
+        List<HomeReport> changed = homes.stream()
+                .map(home ->
+                        home.withCommand(change.apply(ProcessCommand.of(home)).line()))
+                .toList();
+        return with(
+                incarnation,
+                changes,
+                changed,
+                guests,
+                activities,
+                unlistedProcesses,
+                availability,
+                recommendations,
+                partners);
+    }
+
+    /** Returns this report without the processes and moves of other users. */
+    public NodeReport onlyOf(int uid) {
+        List<HomeReport> own = homes.stream().filter(home -> home.uid() == uid).toList();
+        Set<ProcessKey> keys =
+                own.stream().map(home -> new ProcessKey(name, home.pid())).collect(Collectors.toSet());
+        List<Activity> moves = activities.stream()
+                .filter(move -> keys.contains(move.process()))
+                .toList();
+        return with(incarnation, changes, own, guests, moves, unlistedProcesses, availability, List.of(), partners);
     }
 
     private NodeReport with(

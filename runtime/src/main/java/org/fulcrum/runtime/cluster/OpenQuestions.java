@@ -1,20 +1,17 @@
 package org.fulcrum.runtime.cluster;
 
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.OperatorException;
 
 /**
- * Open questions to other members, by number, and their answers. An answer without an open question is dropped.
- * Thread-safe.
+ * Open questions to other nodes, and their timeouts. Thread-safe.
  *
  * <p>Each question needs an answer within {@link #ANSWER_TIMEOUT_MILLIS} (5 s). For a move, this first answer is
  * "accepted". The result of the move has no timeout, because a large process takes long. If a person has ordered the
@@ -33,47 +30,62 @@ final class OpenQuestions {
     /** Max number of open questions: 256 to other members, and 256 from other members. */
     static final int MAX_QUESTIONS = 256;
 
-    private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, OpenQuestion> questions = new ConcurrentHashMap<>();
 
     /**
-     * An open question. Both futures fail with {@link OperatorException}.
+     * An open question. A question that fails ends with an {@link ControlMessage.ErrorAnswer}.
      *
      * @param node the asked node
-     * @param question the question
      * @param firstAnswer completed with the first answer; for a move, it states that the move was accepted
      * @param finalAnswer completed with the final answer; for a move, it has the result; for other questions, it is the
      *     first answer
+     * @param obstacle why the last connection to the node has failed; empty if none has failed
      */
     record OpenQuestion(
             String node,
-            ControlMessage.Question question,
+            Request request,
             CompletableFuture<ControlMessage.Answer> firstAnswer,
-            CompletableFuture<ControlMessage.Answer> finalAnswer) {}
+            CompletableFuture<ControlMessage.Answer> finalAnswer,
+            AtomicReference<String> obstacle) {
+        long id() {
+            return request.question().id();
+        }
 
-    /**
-     * Creates and stores a new question to a node. The function {@code question} receives the number of the question.
-     */
-    OpenQuestion create(String node, LongFunction<ControlMessage.Question> question) throws OperatorException {
+        void receive(ControlMessage.Answer answer) {
+            firstAnswer.complete(answer);
+            if (!(answer instanceof ControlMessage.MoveAccepted)) {
+                finalAnswer.complete(answer);
+            }
+        }
+
+        void fail(String code, String text) {
+            receive(new ControlMessage.ErrorAnswer(id(), code, text));
+        }
+    }
+
+    /** Stores a new question to a node, and starts its timeout. */
+    OpenQuestion create(String node, Request request) throws OperatorException {
         if (questions.size() >= MAX_QUESTIONS) {
             throw new OperatorException(
                     "busy", MAX_QUESTIONS + " questions to other nodes are already open; try again later");
         }
-        long id = lastId.incrementAndGet();
-        OpenQuestion pendingQuestion =
-                new OpenQuestion(node, question.apply(id), new CompletableFuture<>(), new CompletableFuture<>());
-        questions.put(id, pendingQuestion);
-        long timeoutMillis = timeoutMillis(pendingQuestion.question());
-        CompletableFuture<?> unusedEnd =
-                pendingQuestion.finalAnswer().whenComplete((answer, failure) -> questions.remove(id));
-        CompletableFuture<?> unusedTimer = pendingQuestion
-                .firstAnswer()
+        OpenQuestion open = new OpenQuestion(
+                node, request, new CompletableFuture<>(), new CompletableFuture<>(), new AtomicReference<>(""));
+        questions.put(open.id(), open);
+        long timeoutMillis = timeoutMillis(request.question());
+        CompletableFuture<?> unusedEnd = open.finalAnswer().thenRun(() -> questions.remove(open.id()));
+        CompletableFuture<?> unusedTimer = open.firstAnswer()
                 .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
-                .exceptionally(late -> {
-                    pendingQuestion.finalAnswer().completeExceptionally(noAnswer(node, timeoutMillis));
-                    return new ControlMessage.MoveAccepted(id);
+                .whenComplete((answer, late) -> {
+                    if (late != null) {
+                        String obstacle = String.valueOf(open.obstacle().get());
+                        open.fail(
+                                "no-answer",
+                                "node " + node + " did not answer within " + timeoutMillis / 1000 + " s"
+                                        + (obstacle.isEmpty() ? "" : ": " + obstacle));
+                    }
                 });
-        return pendingQuestion;
+        return open;
     }
 
     /** Returns how long a question waits for its first answer, in milliseconds. */
@@ -85,36 +97,11 @@ final class OpenQuestions {
                 : ANSWER_TIMEOUT_MILLIS;
     }
 
-    /** Returns the questions to a node that have no answer yet. */
-    List<ControlMessage.Question> unanswered(String node) {
-        return questions.values().stream()
-                .filter(question ->
-                        question.node().equals(node) && !question.firstAnswer().isDone())
-                .map(OpenQuestion::question)
-                .toList();
-    }
-
-    /** Completes the question that an answer belongs to. */
-    void complete(ControlMessage.Answer answer) {
-        OpenQuestion question = questions.get(answer.id());
-        if (question == null) {
-            return;
-        }
-        question.firstAnswer().complete(answer);
-        switch (answer) {
-            case ControlMessage.ErrorAnswer failed ->
-                question.finalAnswer().completeExceptionally(new OperatorException(failed.code(), failed.text()));
-            case ControlMessage.MoveAccepted accepted -> {}
-            default -> question.finalAnswer().complete(answer);
-        }
-    }
-
     /** Ends all open questions to the matching nodes with an error. */
     void endAll(Predicate<String> nodes, String code, String text) {
         for (OpenQuestion question : questions.values()) {
             if (nodes.test(question.node())) {
-                question.finalAnswer()
-                        .completeExceptionally(new OperatorException(code, question.node() + ": " + text));
+                question.fail(code, question.node() + ": " + text);
             }
         }
     }
@@ -133,10 +120,5 @@ final class OpenQuestions {
             Thread.currentThread().interrupt();
             throw new OperatorException("interrupted", "stopped while waiting for node " + node);
         }
-    }
-
-    private static OperatorException noAnswer(String node, long timeoutMillis) {
-        return new OperatorException(
-                "no-answer", "node " + node + " did not answer within " + timeoutMillis / 1000 + " s");
     }
 }

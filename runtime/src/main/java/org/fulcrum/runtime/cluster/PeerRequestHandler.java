@@ -15,32 +15,32 @@ import org.fulcrum.runtime.job.JobOwner;
 import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
+import org.fulcrum.runtime.security.Caller;
 
-/** Answers the questions and orders of other members. The methods run on virtual threads and may block. */
+/**
+ * Answers the questions and orders of local users and other members. The methods run on virtual threads and may block.
+ */
 public interface PeerRequestHandler {
     /** Runs the preflight of a process whose home is this node, on behalf of a user. */
-    Verdict explain(int pid, Optional<Destination> to, int uid) throws OperatorException;
+    Verdict explain(int pid, Optional<Destination> to, Caller caller) throws OperatorException;
 
     /** Moves a process whose home is this node, on behalf of a user. */
-    CompletableFuture<MoveResult> move(int pid, Destination to, MoveOrder order, int uid) throws OperatorException;
-
-    /** Changes the terms of a process whose home is this node, on behalf of a user. Returns the new terms. */
-    ProcessTerms changeTerms(int pid, ProcessTerms.Change change, int uid) throws OperatorException;
-
-    /**
-     * Changes the availability of this node: cordon, drain or open. Only root may do this. Returns the new
-     * availability.
-     *
-     * @param by user and node that ask, for display
-     */
-    NodeAvailability changeAvailability(NodeAvailability.Order order, String reason, String by, int uid)
+    CompletableFuture<MoveResult> move(int pid, Destination to, MoveOrder order, Caller caller)
             throws OperatorException;
 
-    /** Returns which processes would leave this node if it was drained. Only root may ask. */
-    DrainPlan planDrain(int uid) throws OperatorException;
+    /** Changes the terms of a process whose home is this node, on behalf of a user. Returns the new terms. */
+    ProcessTerms changeTerms(int pid, ProcessTerms.Change change, Caller caller) throws OperatorException;
+
+    /** Changes the availability of this node: cordon, drain or open. Returns the new availability. */
+    NodeAvailability changeAvailability(NodeAvailability.Order order, String reason, Caller caller)
+            throws OperatorException;
+
+    /** Returns which processes would leave this node if it was drained. */
+    DrainPlan planDrain(Caller caller) throws OperatorException;
 
     /**
      * Returns whether this node would accept a process. If the request has a move number, this node also reserves the
@@ -67,16 +67,9 @@ public interface PeerRequestHandler {
      */
     boolean mayAskForMailbox(String site, MailboxQuery query);
 
-    /** Returns the node on which a process of this home node runs; empty if there is no such process. */
-    Optional<String> hostOf(int pid);
+    /** Returns the current state of a managed process whose home is this node; empty if there is none with this pid. */
+    Optional<Engine.HomeProcess> findProcess(int pid);
 
-    /** Returns an implementation that refuses everything, for an observer: a member that runs no processes. */
-    static PeerRequestHandler forObserver(String name) {
-        return new RefusingRequestHandler("observer", name + " is a console: it runs no processes and accepts none");
-    }
-
-    /** Returns an implementation that refuses everything, for a node that is still starting. */
-    static PeerRequestHandler forStartingNode(String name) {
-        return new RefusingRequestHandler("starting", "node " + name + " is starting; try again in a second");
-    }
+    /** Returns the command lines of the processes in this node's report, as far as a caller may see them. */
+    List<ProcessCommand> commands(Caller caller);
 }

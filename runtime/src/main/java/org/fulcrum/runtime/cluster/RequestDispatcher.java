@@ -3,148 +3,135 @@ package org.fulcrum.runtime.cluster;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.function.BiConsumer;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Peers;
-import org.jgroups.Address;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes questions of other members to {@link PeerRequestHandler} and sends the answers. Each question runs on its own
- * virtual thread, at most 256 at a time.
+ * Checks requests, passes them to the {@link PeerRequestHandler}, and audits them. Each request has its own virtual
+ * thread.
  */
 final class RequestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
 
-    private final Supplier<PeerRequestHandler> handler;
+    private final Credentials credentials;
+    private final PeerRequestHandler handler;
+    private final PolicyOrders policy;
+    private final AccessControl access;
     private final Peers peers;
     private final MemberDirectory directory;
-    private final BiConsumer<Address, ControlMessage.Answer> reply;
+    private final PeerRights rights;
     private final Semaphore permits = new Semaphore(OpenQuestions.MAX_QUESTIONS);
 
-    /**
-     * Creates a dispatcher.
-     *
-     * @param handler returns the current handler, which answers the questions
-     * @param peers asks other nodes where a mailbox is
-     * @param directory knows the site of each node
-     * @param reply sends an answer to the member that asked
-     */
     RequestDispatcher(
-            Supplier<PeerRequestHandler> handler,
+            Credentials credentials,
+            PeerRequestHandler handler,
+            PolicyOrders policy,
+            AccessControl access,
             Peers peers,
-            MemberDirectory directory,
-            BiConsumer<Address, ControlMessage.Answer> reply) {
+            MemberDirectory directory) {
+        this.credentials = credentials;
         this.handler = handler;
+        this.policy = policy;
+        this.access = access;
         this.peers = peers;
         this.directory = directory;
-        this.reply = reply;
+        this.rights = new PeerRights(credentials, directory, handler);
     }
 
-    void dispatch(Address from, ControlMessage.Question question) {
+    /** Answers the request of another member. At most 256 such requests run at a time, not counting accepted moves. */
+    void dispatch(Identity peer, Request claimed, Consumer<ControlMessage.Answer> reply) {
         if (!permits.tryAcquire()) {
             String text = "this node already answers " + OpenQuestions.MAX_QUESTIONS + " questions; try again later";
-            reply.accept(from, new ControlMessage.ErrorAnswer(question.id(), "busy", text));
+            reply.accept(new ControlMessage.ErrorAnswer(claimed.question().id(), "busy", text));
             return;
         }
-        Thread.ofVirtual().name("answer-" + question.id()).start(() -> {
+        Thread.ofVirtual().name("answering").start(() -> {
             try {
-                answer(from, question);
+                answer(peer, new Request(access.verify(peer, claimed.caller()), claimed.question()), reply);
             } finally {
                 permits.release();
             }
         });
     }
 
-    private void answer(Address from, ControlMessage.Question question) {
-        long id = question.id();
+    /** Answers the request of a local user, and returns the final answer. */
+    CompletableFuture<ControlMessage.Answer> dispatchLocal(Request request) {
+        CompletableFuture<ControlMessage.Answer> result = new CompletableFuture<>();
+        Thread.ofVirtual()
+                .name("answering")
+                .start(() -> answer(credentials.self(), request, answer -> {
+                    if (!(answer instanceof ControlMessage.MoveAccepted)) {
+                        result.complete(answer);
+                    }
+                }));
+        return result;
+    }
+
+    private void answer(Identity peer, Request request, Consumer<ControlMessage.Answer> reply) {
+        String self = credentials.self().name();
+        long id = request.question().id();
+        Consumer<ControlMessage.Answer> finish = answer -> {
+            access.audit(peer, self, request, answer);
+            reply.accept(answer);
+        };
         try {
-            Optional<String> otherSite = directory.otherSite(from);
-            if (otherSite.isPresent()) {
-                checkAllowed(otherSite.get(), question);
-            }
-            switch (question) {
-                case ControlMessage.ExplainQuestion q -> {
-                    Optional<Destination> to = q.destination().map(Destination::parse);
-                    reply.accept(
-                            from,
-                            new ControlMessage.ExplainAnswer(id, handler.get().explain(q.pid(), to, q.uid())));
-                }
-                case ControlMessage.ReserveQuestion q ->
-                    reply.accept(
-                            from,
-                            new ControlMessage.ReserveAnswer(id, handler.get().reserve(q.request())));
-                case ControlMessage.MoveQuestion q -> move(from, q);
-                case ControlMessage.JobQuestion q ->
-                    reply.accept(
-                            from, new ControlMessage.JobAnswer(id, handler.get().admitJob(q.owner())));
-                case ControlMessage.FilesQuestion q ->
-                    reply.accept(
-                            from,
-                            new ControlMessage.FilesAnswer(id, handler.get().compareFiles(q.user(), q.files())));
-                case ControlMessage.AvailabilityQuestion q ->
-                    reply.accept(
-                            from,
-                            new ControlMessage.AvailabilityAnswer(
-                                    id, handler.get().changeAvailability(q.order(), q.reason(), q.by(), q.uid())));
-                case ControlMessage.TermsQuestion q ->
-                    reply.accept(
-                            from,
-                            new ControlMessage.TermsAnswer(
-                                    id, handler.get().changeTerms(q.pid(), q.change(), q.uid())));
-                case ControlMessage.MailQuestion q ->
-                    reply.accept(from, new ControlMessage.MailAnswer(id, findMailbox(otherSite, q.query())));
-                case ControlMessage.PlanQuestion q ->
-                    reply.accept(
-                            from,
-                            new ControlMessage.PlanAnswer(id, handler.get().planDrain(q.uid())));
+            rights.check(peer, request.question());
+            access.check(self, request);
+            if (request.question() instanceof ControlMessage.MoveQuestion q) {
+                var ended = handler.move(q.pid(), Destination.parse(q.destination()), q.order(), request.caller());
+                reply.accept(new ControlMessage.MoveAccepted(id));
+                CompletableFuture<?> unusedReply = ended.whenComplete((result, failed) -> finish.accept(
+                        failed == null
+                                ? new ControlMessage.MoveEnded(id, result)
+                                : new ControlMessage.ErrorAnswer(id, "internal", failed.toString())));
+            } else {
+                finish.accept(carryOut(peer, request.question(), request.caller()));
             }
         } catch (OperatorException refused) {
-            reply.accept(from, ControlMessage.ErrorAnswer.of(id, refused));
+            finish.accept(ControlMessage.ErrorAnswer.of(id, refused));
         } catch (RuntimeException failed) {
-            LOG.error("could not answer {}", question, failed);
-            reply.accept(from, new ControlMessage.ErrorAnswer(id, "internal", failed.toString()));
+            LOG.error("could not answer {}", request, failed);
+            finish.accept(new ControlMessage.ErrorAnswer(id, "internal", failed.toString()));
         }
     }
 
-    /**
-     * Refuses questions that members of another site may not ask. They may ask whether this node accepts a process of
-     * their site. They may examine and move processes of this node that run at their site. They may ask for a mailbox
-     * if {@link PeerRequestHandler#mayAskForMailbox} allows this. They may compare files if this node accepts their
-     * guests. Everything else is refused.
-     */
-    private void checkAllowed(String site, ControlMessage.Question question) throws OperatorException {
-        boolean allowed = switch (question) {
-            case ControlMessage.ReserveQuestion q -> q.request().site().equals(site);
-            case ControlMessage.ExplainQuestion q -> runsAt(site, q.pid());
-            case ControlMessage.MoveQuestion q -> runsAt(site, q.pid());
-            case ControlMessage.AvailabilityQuestion q -> false;
-            case ControlMessage.PlanQuestion q -> false;
-            case ControlMessage.JobQuestion q -> false;
+    private ControlMessage.Answer carryOut(Identity peer, ControlMessage.Question question, Caller caller)
+            throws OperatorException {
+        long id = question.id();
+        return switch (question) {
+            case ControlMessage.ExplainQuestion q ->
+                new ControlMessage.ExplainAnswer(
+                        id, handler.explain(q.pid(), q.destination().map(Destination::parse), caller));
+            case ControlMessage.TermsQuestion q ->
+                new ControlMessage.TermsAnswer(id, handler.changeTerms(q.pid(), q.change(), caller));
+            case ControlMessage.AvailabilityQuestion q ->
+                new ControlMessage.AvailabilityAnswer(id, handler.changeAvailability(q.order(), q.reason(), caller));
+            case ControlMessage.PlanQuestion q -> new ControlMessage.PlanAnswer(id, handler.planDrain(caller));
+            case ControlMessage.CommandsQuestion q -> new ControlMessage.CommandsAnswer(id, handler.commands(caller));
+            case ControlMessage.KeysQuestion q -> new ControlMessage.KeysAnswer(id, credentials.fingerprint());
+            case ControlMessage.PolicyQuestion q ->
+                new ControlMessage.PolicyAnswer(id, policy.change(q.changes(), caller));
+            case ControlMessage.SiteQuestion q ->
+                new ControlMessage.PolicyAnswer(id, policy.orderSite(q.site(), q.order(), caller));
+            case ControlMessage.ForbidQuestion q ->
+                new ControlMessage.PolicyAnswer(id, policy.forbid(q.name(), q.forbidden(), caller));
+            case ControlMessage.ReserveQuestion q -> new ControlMessage.ReserveAnswer(id, handler.reserve(q.request()));
+            case ControlMessage.JobQuestion q -> new ControlMessage.JobAnswer(id, handler.admitJob(q.owner()));
             case ControlMessage.FilesQuestion q ->
-                q.user().site().equals(site) && handler.get().acceptsGuestsOf(site);
-            case ControlMessage.MailQuestion q -> handler.get().mayAskForMailbox(site, q.query());
-            case ControlMessage.TermsQuestion q -> false;
-        };
-        if (!allowed) {
-            throw new OperatorException(
-                    "other-site",
-                    "site " + site + " may ask this node only about processes that run at that site or belong to it");
-        }
-    }
+                new ControlMessage.FilesAnswer(id, handler.compareFiles(q.user(), q.files()));
+            case ControlMessage.MailQuestion q -> new ControlMessage.MailAnswer(id, findMailbox(peer, q.query()));
 
-    private boolean runsAt(String site, int pid) {
-        return handler.get()
-                .hostOf(pid)
-                .flatMap(this::siteOf)
-                .filter(site::equals)
-                .isPresent();
+            case ControlMessage.MoveQuestion q -> throw new IllegalArgumentException("a move has two answers");
+        };
     }
 
     /** Returns the site of a node if that is another site; empty for a node of the local site. */
@@ -157,21 +144,13 @@ final class RequestDispatcher {
      * third site. If the asking member and the mailbox's node belong to two different other sites, this node therefore
      * asks the mailbox's node on behalf of the asking member.
      */
-    private MailboxLocation findMailbox(Optional<String> askingSite, MailboxQuery query) throws OperatorException {
-        MailboxLocation location = handler.get().findMailbox(query);
+    private MailboxLocation findMailbox(Identity peer, MailboxQuery query) throws OperatorException {
+        Optional<String> askingSite = Optional.of(peer.site())
+                .filter(site -> !site.equals(credentials.self().site()));
+        MailboxLocation location = handler.findMailbox(query);
         Optional<String> mailboxSite = siteOf(location.node());
         return askingSite.isPresent() && mailboxSite.isPresent() && !mailboxSite.equals(askingSite)
                 ? peers.locateMailbox(location.node(), query)
                 : location;
-    }
-
-    private void move(Address from, ControlMessage.MoveQuestion q) throws OperatorException {
-        var ended = handler.get().move(q.pid(), Destination.parse(q.destination()), q.order(), q.uid());
-        reply.accept(from, new ControlMessage.MoveAccepted(q.id()));
-        CompletableFuture<?> unusedReply = ended.whenComplete((MoveResult result, Throwable failed) -> reply.accept(
-                from,
-                failed == null
-                        ? new ControlMessage.MoveEnded(q.id(), result)
-                        : new ControlMessage.ErrorAnswer(q.id(), "internal", failed.toString())));
     }
 }

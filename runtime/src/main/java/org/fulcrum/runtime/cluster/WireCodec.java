@@ -6,6 +6,8 @@ import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.Pool;
+import java.util.Optional;
+import org.fulcrum.runtime.security.Caller;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes control messages to bytes and decodes them. Thread-safe: the Kryo instances are pooled. */
@@ -43,8 +45,18 @@ public final class WireCodec {
      * @throws WireException if the message is longer than {@link #MAX_BYTES}
      */
     public byte[] encode(ControlMessage message) throws WireException {
+        return encode(Optional.empty(), message);
+    }
+
+    /** Encodes a request: the caller, then the question. */
+    byte[] encode(Request request) throws WireException {
+        return encode(Optional.of(request.caller()), request.question());
+    }
+
+    private byte[] encode(Optional<Caller> caller, ControlMessage message) throws WireException {
         Kryo kryo = kryos.obtain();
         try (Output out = new Output(FIRST_BUFFER_BYTES, MAX_BYTES)) {
+            caller.ifPresent(known -> AccessLayouts.caller(out, known));
             Registration type = kryo.getRegistration(message.getClass());
             out.writeByte(type.getId());
             kryo.writeObject(out, message, type.getSerializer());
@@ -77,6 +89,20 @@ public final class WireCodec {
             throw new WireException("malformed message: " + malformed.getMessage(), malformed);
         } finally {
             kryos.free(kryo);
+        }
+    }
+
+    /** Decodes a request. */
+    Request decodeRequest(byte[] bytes) throws WireException {
+        try (Input in = new Input(bytes)) {
+            Caller caller = AccessLayouts.caller(in);
+            if (decode(bytes, in.position(), bytes.length - in.position())
+                    instanceof ControlMessage.Question question) {
+                return new Request(caller, question);
+            }
+            throw new WireException("the request contains no question");
+        } catch (KryoException malformed) {
+            throw new WireException("malformed caller: " + malformed.getMessage(), malformed);
         }
     }
 

@@ -40,7 +40,7 @@ final class WireTable {
         kryo.register(ControlMessage.PlanQuestion.class, planQuestion(), 22);
         kryo.register(ControlMessage.AvailabilityAnswer.class, availabilityAnswer(), 23);
         kryo.register(ControlMessage.PlanAnswer.class, planAnswer(), 24);
-        kryo.register(ControlMessage.VersionedPolicy.class, versionedPolicy(), 25);
+        kryo.register(ControlMessage.VersionedPolicy.class, PolicyLayouts.news(), 25);
         kryo.register(ControlMessage.TermsQuestion.class, termsQuestion(), 26);
         kryo.register(ControlMessage.TermsAnswer.class, termsAnswer(), 27);
         kryo.register(ControlMessage.MailQuestion.class, mailQuestion(), 28);
@@ -49,6 +49,14 @@ final class WireTable {
         kryo.register(ControlMessage.FilesAnswer.class, FileLayouts.answer(), 31);
         kryo.register(ControlMessage.JobQuestion.class, JobLayouts.question(), 32);
         kryo.register(ControlMessage.JobAnswer.class, JobLayouts.answer(), 33);
+        kryo.register(ControlMessage.PolicyQuestion.class, PolicyLayouts.question(), 34);
+        kryo.register(ControlMessage.SiteQuestion.class, PolicyLayouts.siteQuestion(), 35);
+        kryo.register(ControlMessage.ForbidQuestion.class, PolicyLayouts.forbidQuestion(), 36);
+        kryo.register(ControlMessage.PolicyAnswer.class, PolicyLayouts.answer(), 37);
+        kryo.register(ControlMessage.KeysQuestion.class, AccessLayouts.keysQuestion(), 38);
+        kryo.register(ControlMessage.KeysAnswer.class, AccessLayouts.keysAnswer(), 39);
+        kryo.register(ControlMessage.CommandsQuestion.class, AccessLayouts.commandsQuestion(), 40);
+        kryo.register(ControlMessage.CommandsAnswer.class, AccessLayouts.commandsAnswer(), 41);
         return kryo;
     }
 
@@ -119,43 +127,28 @@ final class WireTable {
         return new MessageLayout<>(1, (out, m) -> {}, in -> new ControlMessage.ReportRequest());
     }
 
-    private static MessageLayout<ControlMessage.VersionedPolicy> versionedPolicy() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.version());
-                    WireFields.text(out, m.node());
-                    WireFields.text(out, m.by());
-                    out.writeLong(m.sinceMillis());
-                    WireFields.text(out, m.text());
-                },
-                in -> new ControlMessage.VersionedPolicy(
-                        in.readLong(), WireFields.text(in), WireFields.text(in), in.readLong(), WireFields.text(in)));
-    }
-
     private static MessageLayout<ControlMessage.ExplainQuestion> explainQuestion() {
         return new MessageLayout<>(
-                1,
+                2,
                 (out, m) -> {
-                    ids(out, m.id(), m.uid(), m.pid());
+                    ids(out, m.id(), m.pid());
                     WireFields.optional(out, m.destination(), WireFields::text);
                 },
                 in -> new ControlMessage.ExplainQuestion(
-                        in.readLong(), in.readInt(), in.readInt(), WireFields.optional(in, WireFields::text)));
+                        in.readLong(), in.readInt(), WireFields.optional(in, WireFields::text)));
     }
 
     private static MessageLayout<ControlMessage.MoveQuestion> moveQuestion() {
         return new MessageLayout<>(
-                3,
+                4,
                 (out, m) -> {
-                    ids(out, m.id(), m.uid(), m.pid());
+                    ids(out, m.id(), m.pid());
                     WireFields.text(out, m.destination());
                     out.writeBoolean(m.order().allowsCpuMismatch());
                     WireFields.optional(out, m.order().motive(), WireParts::motive);
                 },
                 in -> new ControlMessage.MoveQuestion(
                         in.readLong(),
-                        in.readInt(),
                         in.readInt(),
                         WireFields.text(in),
                         new MoveOrder(in.readBoolean(), WireFields.optional(in, WireParts::motive))));
@@ -219,30 +212,20 @@ final class WireTable {
 
     private static MessageLayout<ControlMessage.AvailabilityQuestion> availabilityQuestion() {
         return new MessageLayout<>(
-                1,
+                2,
                 (out, m) -> {
                     out.writeLong(m.id());
-                    out.writeInt(m.uid());
+
                     WireFields.constant(out, ORDERS, m.order());
                     WireFields.text(out, m.reason());
-                    WireFields.text(out, m.by());
                 },
                 in -> new ControlMessage.AvailabilityQuestion(
-                        in.readLong(),
-                        in.readInt(),
-                        WireFields.constant(in, ORDERS),
-                        WireFields.text(in),
-                        WireFields.text(in)));
+                        in.readLong(), WireFields.constant(in, ORDERS), WireFields.text(in)));
     }
 
     private static MessageLayout<ControlMessage.PlanQuestion> planQuestion() {
         return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    out.writeInt(m.uid());
-                },
-                in -> new ControlMessage.PlanQuestion(in.readLong(), in.readInt()));
+                2, (out, m) -> out.writeLong(m.id()), in -> new ControlMessage.PlanQuestion(in.readLong()));
     }
 
     private static MessageLayout<ControlMessage.AvailabilityAnswer> availabilityAnswer() {
@@ -267,13 +250,12 @@ final class WireTable {
 
     private static MessageLayout<ControlMessage.TermsQuestion> termsQuestion() {
         return new MessageLayout<>(
-                1,
+                2,
                 (out, m) -> {
-                    ids(out, m.id(), m.uid(), m.pid());
+                    ids(out, m.id(), m.pid());
                     WireParts.change(out, m.change());
                 },
-                in -> new ControlMessage.TermsQuestion(
-                        in.readLong(), in.readInt(), in.readInt(), WireParts.change(in)));
+                in -> new ControlMessage.TermsQuestion(in.readLong(), in.readInt(), WireParts.change(in)));
     }
 
     private static MessageLayout<ControlMessage.TermsAnswer> termsAnswer() {
@@ -286,9 +268,9 @@ final class WireTable {
                 in -> new ControlMessage.TermsAnswer(in.readLong(), WireParts.terms(in)));
     }
 
-    private static void ids(Output out, long id, int uid, int pid) {
+    private static void ids(Output out, long id, int pid) {
         out.writeLong(id);
-        out.writeInt(uid);
+
         out.writeInt(pid);
     }
 

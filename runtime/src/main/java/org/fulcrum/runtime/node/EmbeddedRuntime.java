@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.ConnectionSettings;
 import org.fulcrum.runtime.api.Connector;
+import org.fulcrum.runtime.api.ConsoleKey;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
@@ -24,18 +25,23 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.cluster.AccessControl;
 import org.fulcrum.runtime.cluster.GroupSettings;
-import org.fulcrum.runtime.cluster.GroupTls;
-import org.fulcrum.runtime.cluster.PeerRequestHandler;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.node.config.OwnAddress;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.ObserverReport;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
-import org.fulcrum.runtime.node.operator.PolicyCommands;
+import org.fulcrum.runtime.node.ssh.SshConnection;
 import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.scheduling.PolicyKeeper;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.security.KeySource;
+import org.fulcrum.runtime.security.Role;
+import org.fulcrum.runtime.security.SecuritySettings;
 
 /**
  * The runtime inside a console. The console is an observer: it has no engine and no local socket, and runs no
@@ -61,7 +67,7 @@ public final class EmbeddedRuntime implements Connector {
                     address,
                     settings.port(),
                     seeds,
-                    GroupTls.OFF,
+                    credentials(settings, address),
                     Optional.empty(),
                     true);
             return join(group, deadline);
@@ -70,28 +76,55 @@ public final class EmbeddedRuntime implements Connector {
         }
     }
 
+    @Override
+    public Connection connectAt(String login) throws OperatorException {
+        return SshConnection.open(System.getenv().getOrDefault("FULCRUM_SSH", "ssh"), login);
+    }
+
+    private static Credentials credentials(ConnectionSettings settings, String address) throws OperatorException {
+        Path personal = Path.of(System.getProperty("user.home"), ".config/fulcrum/person.pem");
+        Optional<KeySource> source = switch (settings.key()) {
+            case ConsoleKey.Person(Path file) -> Optional.of(KeySource.PemFiles.in(file));
+            case ConsoleKey.Cluster(Path file) -> Optional.of(new KeySource.KeyFile(file));
+            case ConsoleKey.None none -> Optional.of(new KeySource.None());
+            case ConsoleKey.Default any ->
+                Optional.of(personal).filter(Files::exists).map(KeySource.PemFiles::in);
+        };
+        String user = System.getProperty("user.name", "").replaceAll("[^A-Za-z0-9._-]", "_");
+        try {
+            Credentials credentials = source.map(SecuritySettings.DEFAULT::withKeys)
+                    .orElse(SecuritySettings.DEFAULT)
+                    .credentials(Identity.person(settings.cluster(), user, Role.ADMIN), address);
+            if (!credentials.self().site().equals(settings.cluster())) {
+                throw new IOException("the certificate is for the cluster "
+                        + credentials.self().site() + ", not for " + settings.cluster());
+            }
+            return credentials;
+        } catch (IOException unusable) {
+            throw new OperatorException("bad-key", String.valueOf(unusable.getMessage()));
+        }
+    }
+
     private static Connection join(GroupSettings group, long deadline) throws IOException, OperatorException {
         long incarnation = System.currentTimeMillis();
         PolicyKeeper policy = new PolicyKeeper(group.name(), Optional.empty(), Policy.NONE);
         PartnerSites partnerSites = new PartnerSites(group.cluster(), List.of(), false, policy::detached);
-        PeerRequestHandler requests = PeerRequestHandler.forObserver(group.name());
-        Membership membership = Membership.join(group, incarnation, () -> requests, policy, partnerSites);
+        group.credentials().forbid(holder -> policy.forbidden().contains(holder.name()));
+        Membership membership =
+                Membership.join(group, incarnation, state -> AccessControl.CONSOLE, policy, partnerSites);
         membership.startHeartbeat(new ObserverReport(group.name(), group.cluster(), incarnation), report -> {});
         if (!awaitOtherMember(membership, deadline)) {
             membership.close();
             throw new OperatorException(
                     "no-seed",
                     "none of the seeds answered within " + SEED_TIMEOUT_MILLIS / 1000 + " s: " + group.seeds()
-                            + "; is `fulcrum node` running there?");
+                            + "; is `fulcrum node` running there, and does it accept the key of this console?");
         }
-        ClusterOperator.MemberParts member = new ClusterOperator.MemberParts(
-                group.name(),
-                membership.clusterState(),
-                membership.controlPlane(),
-                membership::refresh,
-                new PolicyCommands(membership),
-                Optional.empty());
-        return new OpenConnection(new ClusterOperator(ownUid(), member), membership);
+        ClusterOperator.MemberParts member =
+                new ClusterOperator.MemberParts(group.name(), membership, Optional.empty());
+        // Nodes take name and role from the certificate. They use this claim only with security=off.
+        Caller user = new Caller(group.credentials().self().name(), Role.ADMIN, group.name(), ownUid());
+        return new OpenConnection(new ClusterOperator(user, report -> report, member), membership);
     }
 
     private static boolean awaitOtherMember(Membership membership, long deadline) {
@@ -156,9 +189,8 @@ public final class EmbeddedRuntime implements Connector {
         }
 
         @Override
-        public CompletableFuture<NodeAvailability> orderNode(
-                String node, NodeAvailability.Order order, String reason, String by) {
-            return operator.orderNode(node, order, reason, by);
+        public CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason) {
+            return operator.orderNode(node, order, reason);
         }
 
         @Override
@@ -167,13 +199,13 @@ public final class EmbeddedRuntime implements Connector {
         }
 
         @Override
-        public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes, String by) {
-            return operator.changePolicy(changes, by);
+        public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes) {
+            return operator.changePolicy(changes);
         }
 
         @Override
-        public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order, String by) {
-            return operator.orderSite(site, order, by);
+        public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order) {
+            return operator.orderSite(site, order);
         }
 
         @Override

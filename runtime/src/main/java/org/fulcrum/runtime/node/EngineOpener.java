@@ -9,6 +9,7 @@ import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.wire.StreamServer;
 
 /**
  * Starts the engine of a node. The node must have joined the cluster, because the engine sends requests to other nodes.
@@ -23,7 +24,8 @@ public interface EngineOpener {
      * @param cpu processor features of the node that programs may use
      * @param jobTickets opens the stream port for one job of an owner
      */
-    record RunningEngine(Engine engine, int streamPort, CpuFeatures cpu, Function<JobOwner, JobTicket> jobTickets) {}
+    record RunningEngine(
+            Engine engine, StreamServer streamPort, CpuFeatures cpu, Function<JobOwner, JobTicket> jobTickets) {}
 
     /**
      * Starts the engine.

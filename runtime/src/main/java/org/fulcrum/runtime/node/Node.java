@@ -4,12 +4,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import org.fulcrum.runtime.cluster.PeerRequestHandler;
+import java.util.function.Function;
+import org.fulcrum.runtime.cluster.NodeRequests;
+import org.fulcrum.runtime.cluster.RequestServer;
 import org.fulcrum.runtime.linux.measure.CgroupNodeProbe;
 import org.fulcrum.runtime.linux.measure.ProcProcessProbe;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.node.access.AuditLog;
+import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.node.membership.ClusterState;
+import org.fulcrum.runtime.node.membership.FramedRequests;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.ObserverReport;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
@@ -38,6 +43,8 @@ import org.fulcrum.runtime.scheduling.ScriptWatch;
 import org.fulcrum.runtime.scheduling.SiteDetachment;
 import org.fulcrum.runtime.scheduling.Steering;
 import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.People;
+import org.fulcrum.runtime.security.SystemAccounts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,15 +78,21 @@ public final class Node implements AutoCloseable {
      */
     private record EngineParts(
             ClusterOperator.NodeParts shared,
+            RequestServer requestServer,
             NodeDrain nodeDrain,
             CpuSpeedMonitor speedMonitor,
             Optional<DecisionLog> decisionLog) {}
 
-    private Node(NodeConfig config, Membership membership, Optional<EngineParts> working) throws IOException {
+    private Node(NodeConfig config, Membership membership, NodeAccess access, Optional<EngineParts> working)
+            throws IOException {
         this.config = config;
         this.membership = membership;
         this.working = working;
-        this.server = LocalServer.open(config.socketPath(), new LocalVerbs(memberParts()));
+        this.server = LocalServer.open(
+                config.socketPath(),
+                new LocalVerbs(
+                        new ClusterOperator.MemberParts(config.name(), membership, working.map(EngineParts::shared)),
+                        access));
     }
 
     /**
@@ -88,19 +101,22 @@ public final class Node implements AutoCloseable {
      */
     public static Node start(NodeConfig config, Credentials credentials, EngineOpener opener) throws IOException {
         long incarnation = System.currentTimeMillis();
-        AtomicReference<PeerRequestHandler> requests = new AtomicReference<>(
-                config.observer()
-                        ? PeerRequestHandler.forObserver(config.name())
-                        : PeerRequestHandler.forStartingNode(config.name()));
         PolicyKeeper policy = policyKeeper(config);
+        People people = new People(credentials.self(), config.security().roles(), new SystemAccounts()::find);
+        credentials.forbid(
+                holder -> !holder.equals(people.self()) && policy.forbidden().contains(holder.name())
+                        || !people.isViewer(holder));
+        AuditLog auditLog = AuditLog.in(config.auditFile());
+        Function<ClusterState, NodeAccess> accessOf = state -> new NodeAccess(people, auditLog, state);
         PartnerSites partnerSites =
                 new PartnerSites(config.cluster(), config.partners(), config.acceptsAllSites(), policy::detached);
         Membership membership =
-                Membership.join(config.groupSettings(), incarnation, requests::get, policy, partnerSites);
+                Membership.join(config.groupSettings(credentials), incarnation, accessOf::apply, policy, partnerSites);
+        NodeAccess access = accessOf.apply(membership.clusterState());
         try {
             Node node = config.observer()
-                    ? startObserver(config, membership, incarnation)
-                    : working(config, credentials, membership, incarnation, requests, opener);
+                    ? startObserver(config, membership, incarnation, access)
+                    : working(config, credentials, membership, incarnation, access, opener);
             LOG.info("node {} is up: cluster {} on {}", config.name(), config.cluster(), node.groupAddress());
             return node;
         } catch (IOException | RuntimeException failed) {
@@ -109,9 +125,10 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private static Node startObserver(NodeConfig config, Membership membership, long incarnation) throws IOException {
+    private static Node startObserver(NodeConfig config, Membership membership, long incarnation, NodeAccess access)
+            throws IOException {
         membership.startHeartbeat(new ObserverReport(config.name(), config.cluster(), incarnation), report -> {});
-        return new Node(config, membership, Optional.empty());
+        return new Node(config, membership, access, Optional.empty());
     }
 
     private static Node working(
@@ -119,17 +136,18 @@ public final class Node implements AutoCloseable {
             Credentials credentials,
             Membership membership,
             long incarnation,
-            AtomicReference<PeerRequestHandler> requests,
+            NodeAccess access,
             EngineOpener opener)
             throws IOException {
-        EngineOpener.RunningEngine opened = opener.open(config, credentials, membership.controlPlane());
+        NodeRequests requests = membership.controlPlane().requests();
+        EngineOpener.RunningEngine opened = opener.open(config, credentials, requests);
         Engine engine = opened.engine();
         CpuSpeedMonitor speedMonitor = CpuSpeedMonitor.start(config);
         Optional<DecisionLog> decisionLog = Optional.empty();
         try {
             decisionLog = DecisionLog.of(config);
             PeerEstimates peerEstimates = new PeerEstimates(Node::nowMillis);
-            MoveOrders moves = new RootMoveOrders(config.name(), engine, membership.controlPlane(), peerEstimates);
+            MoveOrders moves = new RootMoveOrders(config.name(), engine, requests, peerEstimates);
             ProcessSender sender = new ProcessSender(moves, peerEstimates);
             BalanceInputs inputs = new BalanceInputs(
                     config.name(),
@@ -151,11 +169,11 @@ public final class Node implements AutoCloseable {
                     nodeDrain,
                     new DrainPreview(inputs, engine, moves),
                     new JobAdmission(config.name(), config.jobRules(), opened.jobTickets()));
-            requests.set(homeRequests);
+            RequestServer requestServer = requests.answerWith(homeRequests, new PolicyCommands(membership));
             engine.setGuestCheck(steering::refusal);
             engine.onChange(changed -> membership.reportUrgently());
             engine.onNewDescendant(placement::descendantManaged);
-            String address = config.bindAddress() + ":" + opened.streamPort();
+            String address = config.bindAddress() + ":" + opened.streamPort().port();
             membership.startHeartbeat(
                     new ReportAssembly(
                             config.name(),
@@ -177,11 +195,15 @@ public final class Node implements AutoCloseable {
                     });
             nodeDrain.start();
             placement.start();
+            FramedRequests.serve(opened.streamPort(), requestServer::serve);
             ClusterOperator.NodeParts shared = new ClusterOperator.NodeParts(
                     homeRequests, engine, placement, new JobHosts(inputs), config.jobRules());
             // The local socket opens last. All parts that answer local callers are ready by then.
             return new Node(
-                    config, membership, Optional.of(new EngineParts(shared, nodeDrain, speedMonitor, decisionLog)));
+                    config,
+                    membership,
+                    access,
+                    Optional.of(new EngineParts(shared, requestServer, nodeDrain, speedMonitor, decisionLog)));
         } catch (IOException | RuntimeException failed) {
             decisionLog.ifPresent(DecisionLog::close);
             speedMonitor.close();
@@ -197,16 +219,6 @@ public final class Node implements AutoCloseable {
 
     private static long nowMillis() {
         return System.nanoTime() / 1_000_000;
-    }
-
-    private ClusterOperator.MemberParts memberParts() {
-        return new ClusterOperator.MemberParts(
-                config.name(),
-                membership.clusterState(),
-                membership.controlPlane(),
-                membership::refresh,
-                new PolicyCommands(membership),
-                working.map(EngineParts::shared));
     }
 
     /**
@@ -260,6 +272,7 @@ public final class Node implements AutoCloseable {
         working.ifPresent(w -> w.nodeDrain().close());
         server.close();
         working.ifPresent(w -> w.shared().engine().close());
+        working.ifPresent(w -> w.requestServer().close());
         membership.close();
         working.flatMap(EngineParts::decisionLog).ifPresent(DecisionLog::close);
         LOG.info("node {} has stopped", config.name());

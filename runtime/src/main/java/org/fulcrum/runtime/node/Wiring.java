@@ -40,7 +40,7 @@ final class Wiring {
         try {
             JobReception jobs =
                     new JobReception(engine.streamServer(), config.bindAddress(), programs, config.socketPath());
-            return new EngineOpener.RunningEngine(engine, engine.streamServer().port(), cpu, jobs::expect);
+            return new EngineOpener.RunningEngine(engine, engine.streamServer(), cpu, jobs::expect);
         } catch (IOException failed) {
             engine.close();
             throw failed;

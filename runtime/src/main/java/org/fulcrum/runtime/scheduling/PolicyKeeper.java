@@ -36,6 +36,7 @@ public final class PolicyKeeper {
     private Policy policy;
     private volatile Parameters parameters;
     private volatile Set<String> detached;
+    private volatile Set<String> forbidden = Set.of();
 
     /**
      * Reads the stored policy. If there is none, uses {@code initial}.
@@ -70,6 +71,7 @@ public final class PolicyKeeper {
         policy = Policy.parse(next.text());
         parameters = policy.parameters();
         detached = policy.detached();
+        forbidden = policy.forbidden();
         versionedPolicy = next;
     }
 
@@ -125,6 +127,9 @@ public final class PolicyKeeper {
             for (Map.Entry<String, String> change : changes.entrySet()) {
                 next = next.with(change.getKey(), change.getValue());
             }
+            if (next.forbidden().contains(self)) {
+                throw new OperatorException("bad-policy", "node " + self + " cannot forbid itself; use another node");
+            }
             apply(new VersionedPolicy(
                     versionedPolicy.version() + 1, self, by, System.currentTimeMillis(), next.text()));
         } catch (InvalidLineException wrong) {
@@ -150,6 +155,16 @@ public final class PolicyKeeper {
                     case ATTACH -> policy.settingToAttach(site, others);
                 },
                 by);
+    }
+
+    /** Returns the names of the nodes and persons whose certificates are refused. */
+    public Set<String> forbidden() {
+        return forbidden;
+    }
+
+    /** Forbids the node or person with a name, or allows it again. */
+    public synchronized void changeForbidden(String name, boolean forbid, String by) throws OperatorException {
+        change(policy.settingToForbid(name, forbid), by);
     }
 
     private String oneLine() {

@@ -7,8 +7,9 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.cluster.ControlPlane;
+import org.fulcrum.runtime.cluster.NodeRequests;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.security.Caller;
 
 /**
  * Orders the moves that this node decides automatically, with root's permissions. This node's own processes are moved
@@ -16,15 +17,14 @@ import org.fulcrum.runtime.move.Engine;
  *
  * @param estimates stores how fast each move transferred memory
  */
-public record RootMoveOrders(String self, Engine engine, ControlPlane controlPlane, PeerEstimates estimates)
+public record RootMoveOrders(String self, Engine engine, NodeRequests requests, PeerEstimates estimates)
         implements MoveOrders {
-    private static final int ROOT = 0;
 
     @Override
     public CompletableFuture<MoveResult> move(ProcessKey process, String node, MoveOrder order) {
         CompletableFuture<MoveResult> end = process.home().equals(self)
                 ? engine.move(process.pid(), node, order)
-                : controlPlane.move(process.home(), process.pid(), node, order, ROOT);
+                : requests.move(process.home(), process.pid(), node, order, Caller.runtimeOf(self));
         return end.whenComplete((result, failed) -> {
             if (result instanceof MoveResult.Moved moved) {
                 estimates.addMeasurement(moved.cost());
@@ -35,7 +35,7 @@ public record RootMoveOrders(String self, Engine engine, ControlPlane controlPla
     @Override
     public CompletableFuture<Verdict> explain(ProcessKey process, String node) {
         if (!process.home().equals(self)) {
-            return controlPlane.explain(process.home(), process.pid(), Optional.of(node), ROOT);
+            return requests.explain(process.home(), process.pid(), Optional.of(node), Caller.runtimeOf(self));
         }
         try {
             return CompletableFuture.completedFuture(engine.explain(process.pid(), Optional.of(node)));

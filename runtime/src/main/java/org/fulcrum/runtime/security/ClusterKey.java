@@ -131,12 +131,12 @@ public final class ClusterKey {
 
     /**
      * Writes a PEM file with a new private key, its certificate and the certificates of the CAs. During a rotation the
-     * second CA signs, so the file outlasts the rotation.
+     * second CA signs, so the file outlasts the rotation. Fails if the file exists.
      */
     public void writeCertificate(Path file, Identity holder, Duration life) throws IOException {
         CertifiedKey issued = newest().issue(holder, Instant.now(), life);
         String text = Pem.text(issued.key()) + Pem.text(issued.chain()) + exportAuthorities();
-        KeyFiles.writeSecret(file, text.getBytes(StandardCharsets.US_ASCII), true);
+        KeyFiles.writeSecret(file, text.getBytes(StandardCharsets.US_ASCII), false);
     }
 
     CertifiedKey current() {

@@ -17,5 +17,10 @@ public sealed interface KeySource {
      * @param key the member's private key
      * @param authorities the certificates of the site's CAs
      */
-    record PemFiles(Path certificate, Path key, Path authorities) implements KeySource {}
+    record PemFiles(Path certificate, Path key, Path authorities) implements KeySource {
+        /** Returns the source for one file that contains everything. */
+        public static PemFiles in(Path file) {
+            return new PemFiles(file, file, file);
+        }
+    }
 }

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.JobOwner;
 import org.fulcrum.runtime.job.JobTicket;
@@ -45,10 +46,10 @@ final class Samples {
         all.put("NodeReport", report());
         all.put("Farewell", new ControlMessage.Farewell("n1", 1_700_000_000_000L));
         all.put("ReportWish", new ControlMessage.ReportRequest());
-        all.put("ExplainQuestion", new ControlMessage.ExplainQuestion(7, 1000, 4711, Optional.of("best")));
+        all.put("ExplainQuestion", new ControlMessage.ExplainQuestion(7, 4711, Optional.of("best")));
         all.put(
                 "MoveQuestion",
-                new ControlMessage.MoveQuestion(8, 1000, 4711, "n2", MoveOrder.PLAIN.withCpuMismatchAllowed()));
+                new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.PLAIN.withCpuMismatchAllowed()));
         all.put("ReserveQuestion", new ControlMessage.ReserveQuestion(9, request(3)));
         all.put("Explained", new ControlMessage.ExplainAnswer(10, Verdict.of(List.of(BLOCKER), 5, 6.5)));
         all.put(
@@ -75,6 +76,18 @@ final class Samples {
                 new ControlMessage.JobQuestion(
                         34, new JobOwner(1000, 100, 5, Collections.nCopies(32, -1L), List.of(7))));
         all.put("JobAnswer", new ControlMessage.JobAnswer(35, new JobTicket("10.0.0.2", 7801, "00")));
+        all.put("PolicyQuestion", new ControlMessage.PolicyQuestion(36, Map.of("automation", "manual")));
+        all.put("SiteQuestion", new ControlMessage.SiteQuestion(37, "b", SiteOrder.ATTACH));
+        all.put("ForbidQuestion", new ControlMessage.ForbidQuestion(38, "ann", true));
+        all.put(
+                "PolicyAnswer",
+                new ControlMessage.PolicyAnswer(39, new ControlMessage.VersionedPolicy(3, "n2", "ann@n2", 5, "")));
+        all.put("KeysQuestion", new ControlMessage.KeysQuestion(40));
+        all.put("KeysAnswer", new ControlMessage.KeysAnswer(41, "00ff"));
+        all.put("CommandsQuestion", new ControlMessage.CommandsQuestion(42));
+        all.put(
+                "CommandsAnswer",
+                new ControlMessage.CommandsAnswer(43, List.of(new ProcessCommand(4711, 1000, "sleep 5"))));
         all.put("Accepted", new ControlMessage.MoveAccepted(11));
         all.put("MoveEnded moved", new ControlMessage.MoveEnded(12, new MoveResult.Moved(COST)));
         all.put("MoveEnded refused", new ControlMessage.MoveEnded(13, new MoveResult.Refused(List.of(BLOCKER))));
@@ -85,20 +98,16 @@ final class Samples {
         all.put("Failed", new ControlMessage.ErrorAnswer(18, "not-yours", "process n1:4711 belongs to user 0"));
         all.put(
                 "StandingQuestion",
-                new ControlMessage.AvailabilityQuestion(
-                        19, 1000, NodeAvailability.Order.DRAIN, "new memory", "root@n2"));
+                new ControlMessage.AvailabilityQuestion(19, NodeAvailability.Order.DRAIN, "new memory"));
         all.put(
                 "PolicyNews",
                 new ControlMessage.VersionedPolicy(3, "n2", "root@n2", 1_700_000_000_123L, "automation manual\n"));
-        all.put("PlanQuestion", new ControlMessage.PlanQuestion(20, 1001));
+        all.put("PlanQuestion", new ControlMessage.PlanQuestion(20));
         all.put("Stands", new ControlMessage.AvailabilityAnswer(21, availability()));
         all.put(
                 "TermsQuestion",
                 new ControlMessage.TermsQuestion(
-                        23,
-                        1000,
-                        4711,
-                        new ProcessTerms.Change(Optional.of(ProcessTerms.Kind.OVERDUE), Optional.of(true))));
+                        23, 4711, new ProcessTerms.Change(Optional.of(ProcessTerms.Kind.OVERDUE), Optional.of(true))));
         all.put("Termed", new ControlMessage.TermsAnswer(24, new ProcessTerms(ProcessTerms.Kind.URGENT, true)));
         all.put("Planned", new ControlMessage.PlanAnswer(22, plan()));
         return all;

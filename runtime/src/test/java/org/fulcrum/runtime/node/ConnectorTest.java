@@ -21,6 +21,7 @@ import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.ConnectionSettings;
 import org.fulcrum.runtime.api.Connector;
+import org.fulcrum.runtime.api.ConsoleKey;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -34,15 +35,10 @@ class ConnectorTest {
     @TempDir
     private Path directory;
 
-    private static ConnectionSettings settings(SmallCluster cluster) {
-        return ConnectionSettings.of(
-                "console", "test", List.of(cluster.firstSeed().toString()));
-    }
-
     @Test
     void consoleSeesProcessesOrdersMovesAndIsListed() throws Exception {
         try (SmallCluster cluster = new SmallCluster(directory).start("n1").start("n2");
-                Connection console = Connector.find().connect(settings(cluster))) {
+                Connection console = Connector.find().connect(cluster.consoleSettings())) {
             cluster.awaitAllSeeEachOther("n1", "n2");
             cluster.engine("n1").movesMayEnd.complete(null);
             cluster.verb("n1", "adopt", "100");
@@ -81,7 +77,7 @@ class ConnectorTest {
         try (SmallCluster cluster = new SmallCluster(directory, Optional.of(relayWithoutGateway))
                         .start("n1")
                         .start("n2");
-                Connection console = Connector.find().connect(settings(cluster))) {
+                Connection console = Connector.find().connect(cluster.consoleSettings())) {
             cluster.awaitAllSeeEachOther("n1", "n2");
             cluster.engine("n2").movesMayEnd.complete(null);
             cluster.verb("n2", "adopt", "100");
@@ -129,7 +125,8 @@ class ConnectorTest {
         try (Socket reserved = new Socket()) {
             reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             String seed = "127.0.0.1[" + reserved.getLocalPort() + "]";
-            ConnectionSettings unreachable = ConnectionSettings.of("console", "test", List.of(seed));
+            ConnectionSettings unreachable =
+                    ConnectionSettings.of("console", "test", List.of(seed)).withKey(new ConsoleKey.None());
             Connector connector = Connector.find();
             OperatorException refused = assertThrows(OperatorException.class, () -> connector.connect(unreachable));
             assertEquals("no-seed", refused.code());

@@ -29,8 +29,7 @@ class LargerClusterTest {
 
     /** Waits until a console shows a process. Nodes send their processes to the console only on request. */
     private static void awaitProcessInConsole(SmallCluster cluster, ProcessKey key) throws Exception {
-        ConnectionSettings settings = ConnectionSettings.of(
-                "console", "test", List.of(cluster.firstSeed().toString()));
+        ConnectionSettings settings = cluster.consoleSettings();
         CountDownLatch seen = new CountDownLatch(1);
         try (Connection console = Connector.find().connect(settings);
                 var subscribed = console.subscribe(snapshot -> {

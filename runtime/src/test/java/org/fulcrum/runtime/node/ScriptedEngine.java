@@ -202,7 +202,7 @@ public final class ScriptedEngine implements Engine {
                 uid,
                 new Reservation.Cpu(List.of("avx2"), List.of(), false),
                 Optional.empty(),
-                "a");
+                "test");
     }
 
     @Override

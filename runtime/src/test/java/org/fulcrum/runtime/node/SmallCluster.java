@@ -3,16 +3,20 @@ package org.fulcrum.runtime.node;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.api.ConnectionSettings;
+import org.fulcrum.runtime.api.ConsoleKey;
 import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
@@ -24,11 +28,13 @@ import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.SecuritySettings;
+import org.fulcrum.runtime.wire.StreamServer;
 import picocli.CommandLine;
 
 /** Real cluster members in this JVM, connected over loopback TCP. Their engines move nothing. */
 public final class SmallCluster implements AutoCloseable {
     final Map<String, ScriptedEngine> engines = new ConcurrentHashMap<>();
+    private final Map<String, StreamServer> ports = new ConcurrentHashMap<>();
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
     /** Switches off automatic moves. Otherwise, the load of this machine could move a test's processes. */
     private static final Policy MANUAL_POLICY = manualPolicy();
@@ -98,8 +104,10 @@ public final class SmallCluster implements AutoCloseable {
         Node node = Node.start(config, config.credentials(), (c, credentials, peers) -> {
             ScriptedEngine engine = new ScriptedEngine(name, uid, peers);
             engines.put(name, engine);
+            StreamServer port = new StreamServer(InetAddress.getLoopbackAddress(), 0, credentials);
+            ports.put(name, port);
             return new EngineOpener.RunningEngine(
-                    engine, 7801, CpuFeatures.of(List.of("avx2")), owner -> new JobTicket("127.0.0.1", 7801, ""));
+                    engine, port, CpuFeatures.of(List.of("avx2")), owner -> new JobTicket("127.0.0.1", 7801, ""));
         });
         nodes.put(name, node);
         if (seeds.isEmpty()) {
@@ -112,6 +120,12 @@ public final class SmallCluster implements AutoCloseable {
         String address = node.groupAddress();
         int colon = address.lastIndexOf(':');
         return new Seed(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+    }
+
+    /** Returns the settings of an administrator's console. */
+    ConnectionSettings consoleSettings() {
+        return ConnectionSettings.of("console", "test", List.of(firstSeed().toString()))
+                .withKey(new ConsoleKey.Cluster(keyFile()));
     }
 
     Seed firstSeed() {
@@ -134,6 +148,7 @@ public final class SmallCluster implements AutoCloseable {
         Node node = nodes.remove(name);
         if (node != null) {
             node.close();
+            Objects.requireNonNull(ports.remove(name)).close();
         }
     }
 

@@ -115,7 +115,7 @@ public final class DrainController extends PlanController implements NodeCommand
     private void sendOrder(String node, NodeAvailability.Order order, String reason) {
         sendOrder(
                 node,
-                user -> operator.orderNode(node, order, reason, user),
+                operator.orderNode(node, order, reason),
                 availability -> orderSucceeded(node, availability),
                 why -> DrainText.failure(node, order, why));
     }

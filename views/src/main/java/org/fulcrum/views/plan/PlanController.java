@@ -3,12 +3,10 @@ package org.fulcrum.views.plan;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.kit.Answer;
 import org.fulcrum.views.kit.Notice;
-import org.fulcrum.views.kit.OperatorName;
 
 /**
  * Sends the orders of a plan pane. Answers appear in the pane, or as notices if the pane does not show the ordered node
@@ -50,22 +48,16 @@ public abstract class PlanController {
     /**
      * Sends an order for a node or site.
      *
-     * @param request sends the order in the name of the given user
+     * @param request the pending answer to the order
      * @param succeeded called with the answer
      * @param failureNotice returns the text of the notice about a failure from its cause
      */
     protected final <T> void sendOrder(
-            String subject,
-            Function<String, CompletableFuture<T>> request,
-            Consumer<T> succeeded,
-            UnaryOperator<String> failureNotice) {
+            String subject, CompletableFuture<T> request, Consumer<T> succeeded, UnaryOperator<String> failureNotice) {
         if (model.isShown(subject)) {
             model.orderSent();
         }
-        String user =
-                OperatorName.at(model.snapshot().map(ClusterSnapshot::self).orElse(""));
-        Answer.deliver(
-                request.apply(user), fxThread, succeeded, why -> orderFailed(subject, why, failureNotice.apply(why)));
+        Answer.deliver(request, fxThread, succeeded, why -> orderFailed(subject, why, failureNotice.apply(why)));
     }
 
     private void orderFailed(String subject, String why, String notice) {

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.views.kit.Answer;
-import org.fulcrum.views.kit.OperatorName;
 
 /** Sends policy changes to the cluster, one at a time. */
 public final class PolicyController {
@@ -35,7 +34,7 @@ public final class PolicyController {
         String change = setting + " " + value;
         model.changeSent(change);
         Answer.deliver(
-                operator.changePolicy(Map.of(setting, value), OperatorName.at(model.self())),
+                operator.changePolicy(Map.of(setting, value)),
                 fxThread,
                 policy -> model.changeApplied(change, policy),
                 why -> model.changeRefused(change, why));

@@ -27,7 +27,6 @@ public final class PolicyModel {
 
     private final ZoneId zone;
     private @Nullable PolicySnapshot policy;
-    private String self = "";
     private Outcome outcome = Outcome.NONE;
     private String statusText = "";
     private Runnable listener = () -> {};
@@ -44,14 +43,8 @@ public final class PolicyModel {
 
     /** Applies a new snapshot. Ignores its policy if the answer to a change has already brought a newer version. */
     public void apply(ClusterSnapshot snapshot) {
-        self = snapshot.self();
         updatePolicy(snapshot.policy());
         listener.run();
-    }
-
-    /** Returns the name of this console in the cluster; empty before the first snapshot. */
-    String self() {
-        return self;
     }
 
     private void updatePolicy(PolicySnapshot latest) {

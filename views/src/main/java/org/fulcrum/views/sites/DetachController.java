@@ -51,7 +51,7 @@ public final class DetachController extends PlanController implements SiteComman
     private void sendOrder(String site, SiteOrder order) {
         sendOrder(
                 site,
-                user -> operator.orderSite(site, order, user),
+                operator.orderSite(site, order),
                 policy -> orderSucceeded(site, order, policy),
                 why -> DetachText.failure(site, order, why));
     }

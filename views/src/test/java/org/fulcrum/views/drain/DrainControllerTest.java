@@ -90,7 +90,6 @@ class DrainControllerTest {
         ScriptedOperator.NodeRequest request = operator.nodeRequests.getFirst();
         assertEquals("n2", request.node());
         assertEquals("new memory", request.reason());
-        assertEquals(System.getProperty("user.name") + "@console", request.by());
     }
 
     @Test

@@ -43,9 +43,7 @@ class PolicyModelTest {
         assertEquals(
                 Map.of("automation", "manual"),
                 operator.policyRequests.getFirst().changes());
-        assertEquals(
-                System.getProperty("user.name") + "@console",
-                operator.policyRequests.getFirst().by());
+
         assertEquals("full", model.value(PolicyChoice.AUTOMATION), "the old value is shown until the answer arrives");
         operator.policyRequests.getFirst().answer().complete(Samples.policy("manual", 3));
         applySnapshot(Samples.policy("full", 2));

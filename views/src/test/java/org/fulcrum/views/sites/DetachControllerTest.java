@@ -81,7 +81,6 @@ class DetachControllerTest {
         ScriptedOperator.SiteRequest request = operator.siteRequests.getFirst();
         assertEquals("b", request.site());
         assertEquals(SiteOrder.DETACH, request.order());
-        assertEquals(System.getProperty("user.name") + "@console", request.by());
     }
 
     @Test

@@ -22,7 +22,8 @@ public record Policy(Map<String, String> settings) {
     public static final String ALL_SITES = "all";
 
     private static final String DETACHED = "detached";
-    private static final String NO_SITES = "none";
+    private static final String FORBIDDEN = "forbidden";
+    private static final String NO_NAMES = "none";
     private static final String AUTOMATION = "automation";
     private static final String AGGRESSIVENESS = "aggressiveness";
     private static final List<String> APPLIED_FIRST = List.of(AUTOMATION, AGGRESSIVENESS);
@@ -47,7 +48,8 @@ public record Policy(Map<String, String> settings) {
             SET_BY_AGGRESSIVENESS.forEach(others::remove);
         }
         others.put(name, value);
-        others.remove(DETACHED, NO_SITES);
+        others.remove(DETACHED, NO_NAMES);
+        others.remove(FORBIDDEN, NO_NAMES);
         Map<String, String> ordered = new LinkedHashMap<>();
         APPLIED_FIRST.stream().filter(others::containsKey).forEach(n -> ordered.put(n, others.get(n)));
         others.forEach(ordered::putIfAbsent);
@@ -108,7 +110,7 @@ public record Policy(Map<String, String> settings) {
 
     /** Returns the setting that detaches exactly these sites. All other sites become attached. */
     public static Map<String, String> detachedSetting(Collection<String> sites) {
-        return Map.of(DETACHED, sites.isEmpty() ? NO_SITES : String.join(",", new TreeSet<>(sites)));
+        return Map.of(DETACHED, sites.isEmpty() ? NO_NAMES : String.join(",", new TreeSet<>(sites)));
     }
 
     /** Returns the setting that detaches one more site. {@link #ALL_SITES} also detaches sites that join later. */
@@ -131,6 +133,23 @@ public record Policy(Map<String, String> settings) {
         }
         next.remove(site);
         return detachedSetting(site.equals(ALL_SITES) ? Set.of() : next);
+    }
+
+    /** Returns the names of the nodes and persons whose certificates are refused. */
+    public Set<String> forbidden() {
+        String names = settings.get(FORBIDDEN);
+        return names == null ? Set.of() : Set.copyOf(List.of(names.split(",", -1)));
+    }
+
+    /** Returns the setting that forbids one more name, or allows a name again. */
+    public Map<String, String> settingToForbid(String name, boolean forbid) {
+        Set<String> next = new TreeSet<>(forbidden());
+        if (forbid) {
+            next.add(name);
+        } else {
+            next.remove(name);
+        }
+        return Map.of(FORBIDDEN, next.isEmpty() ? NO_NAMES : String.join(",", next));
     }
 
     /** Returns the aggressiveness level, from 1 to 5. */

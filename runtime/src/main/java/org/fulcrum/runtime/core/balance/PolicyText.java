@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads balance parameters from text. Each line is {@code NAME VALUE}, and {@code #} begins a comment. The lines
@@ -58,10 +59,13 @@ public final class PolicyText {
         if (name.equals("detached")) {
             return checkDetached(p, value);
         }
+        if (name.equals("forbidden")) {
+            return checkForbidden(p, value);
+        }
         BiFunction<Parameters, Double, Parameters> number = NUMBER_SETTERS.get(name);
         if (number == null) {
             throw new IllegalArgumentException("no parameter is named '" + name
-                    + "'; the parameters are automation, aggressiveness, detached, "
+                    + "'; the parameters are automation, aggressiveness, detached, forbidden, "
                     + String.join(", ", NUMBER_SETTERS.keySet()));
         }
         return number.apply(p, Double.valueOf(value));
@@ -78,6 +82,15 @@ public final class PolicyText {
                 throw new IllegalArgumentException(
                         "detached must be 'none', 'all' or site names separated by commas, not '" + names + "'");
             }
+        }
+        return p;
+    }
+
+    /** Checks the names of the forbidden nodes and persons, which the balance does not need either. */
+    private static Parameters checkForbidden(Parameters p, String names) {
+        if (!Stream.of(names.split(",", -1)).allMatch(name -> name.matches("[A-Za-z0-9._-]{1,63}"))) {
+            throw new IllegalArgumentException(
+                    "forbidden must be 'none' or names of nodes and persons separated by commas, not '" + names + "'");
         }
         return p;
     }

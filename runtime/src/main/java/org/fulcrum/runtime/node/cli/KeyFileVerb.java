@@ -1,11 +1,14 @@
 package org.fulcrum.runtime.node.cli;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.fulcrum.runtime.node.socket.LocalClient;
+import org.fulcrum.runtime.node.socket.NoNodeException;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -14,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The common part of the verbs that work on the file of the cluster key. They need no running node. */
+/** The common part of the verbs that work on the file of the cluster key. */
 @Command(mixinStandardHelpOptions = true)
 abstract class KeyFileVerb implements Callable<Integer> {
     @Spec
@@ -22,6 +25,13 @@ abstract class KeyFileVerb implements Callable<Integer> {
 
     @Option(names = "--key", paramLabel = "FILE", description = "The cluster key (${DEFAULT-VALUE}).")
     private Path file = ClusterKey.DEFAULT_FILE;
+
+    @Option(
+            names = "--socket",
+            paramLabel = "PATH",
+            defaultValue = Verb.SOCKET_FROM_ENVIRONMENT,
+            description = "Socket of the local node (${DEFAULT-VALUE}).")
+    private Path socket = Verb.DEFAULT_SOCKET;
 
     /** Carries out the verb, and returns the text to print. */
     abstract String run(Path keyFile) throws IOException;
@@ -34,6 +44,19 @@ abstract class KeyFileVerb implements Callable<Integer> {
             return ExitStatus.DONE;
         } catch (AccessDeniedException denied) {
             throw new IOException("cannot write " + denied.getFile() + ": permission denied", denied);
+        }
+    }
+
+    /** Asks the local node about the keys of the site. If that fails, the error ends with {@code alternative}. */
+    final JsonObject askForKeys(String alternative) throws IOException {
+        try (LocalClient node = LocalClient.connect(socket)) {
+            JsonObject answer = node.ask(Verb.request("keys"), Verb::ignoreProgress);
+            if (!Verb.isOk(answer)) {
+                throw new IOException(Tables.text(answer, "message") + "; " + alternative);
+            }
+            return answer.getAsJsonObject("keys");
+        } catch (NoNodeException none) {
+            throw new IOException("no node is running at " + socket + "; " + alternative, none);
         }
     }
 

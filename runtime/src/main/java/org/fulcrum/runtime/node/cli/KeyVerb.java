@@ -7,6 +7,20 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "ACTION",
         description = "Creates, rotates and revokes the keys of the cluster.",
-        subcommands = {KeyFileVerb.Create.class, KeyFileVerb.Export.class},
-        footer = {"", "Examples:", "  fulcrum key new"})
+        subcommands = {
+            KeyFileVerb.Create.class,
+            KeyPersonVerb.class,
+            KeyRotateVerb.class,
+            KeyForbidVerb.class,
+            KeyForbidVerb.Allow.class,
+            KeyStatusVerb.class,
+            KeyFileVerb.Export.class
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  fulcrum key new",
+            "  fulcrum key person ann --role operator",
+            "  fulcrum key forbid n7"
+        })
 final class KeyVerb {}

@@ -6,9 +6,11 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.fulcrum.runtime.node.socket.NoNodeException;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ import picocli.CommandLine.Spec;
 /** The common part of all verbs that send requests to the local node. */
 @Command(mixinStandardHelpOptions = true)
 abstract class Verb implements Callable<Integer> {
+    static final String SOCKET_FROM_ENVIRONMENT = "${env:FULCRUM_SOCKET:-/run/fulcrum/fulcrum.sock}";
     static final Path DEFAULT_SOCKET = Path.of("/run/fulcrum/fulcrum.sock");
 
     @Spec
@@ -28,7 +31,7 @@ abstract class Verb implements Callable<Integer> {
     @Option(
             names = "--socket",
             paramLabel = "PATH",
-            defaultValue = "${env:FULCRUM_SOCKET:-/run/fulcrum/fulcrum.sock}",
+            defaultValue = SOCKET_FROM_ENVIRONMENT,
             description = "Socket of the local node (${DEFAULT-VALUE}); FULCRUM_SOCKET changes the default.")
     private Path socket = DEFAULT_SOCKET;
 
@@ -83,6 +86,22 @@ abstract class Verb implements Callable<Integer> {
      */
     final JsonObject ask(LocalClient node, JsonObject request, Consumer<JsonObject> progress) throws IOException {
         return node.ask(request, progress);
+    }
+
+    /** Sends a request, and prints one field of the answer: as JSON, or as the lines that {@code format} returns. */
+    final int show(LocalClient node, JsonObject request, String field, Function<JsonElement, List<String>> format)
+            throws IOException {
+        JsonObject answer = node.ask(request, Verb::ignoreProgress);
+        if (!isOk(answer)) {
+            return printRefusal(answer);
+        }
+        if (json()) {
+            print(answer.get(field));
+        } else {
+            format.apply(answer.get(field)).forEach(out()::println);
+            out().flush();
+        }
+        return ExitStatus.DONE;
     }
 
     /** Prints a refusal and returns the exit status for this refusal. */

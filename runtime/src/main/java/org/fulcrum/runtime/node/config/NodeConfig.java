@@ -8,7 +8,6 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.cluster.GroupSettings;
-import org.fulcrum.runtime.cluster.GroupTls;
 import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
@@ -109,13 +108,18 @@ public record NodeConfig(
         return runDirectory.resolve(SOCKET_NAME);
     }
 
+    /** Returns the path of the audit log. */
+    public Path auditFile() {
+        return security.auditFile().orElse(stateDirectory.resolve("audit.log"));
+    }
+
     /** Loads the certificate of this node and the CAs that it trusts. */
     public Credentials credentials() throws IOException {
         return security.credentials(Identity.node(cluster, name), bindAddress);
     }
 
     /** Returns the settings that the control plane needs. */
-    public GroupSettings groupSettings() {
-        return new GroupSettings(name, cluster, bindAddress, clusterPort, seeds, GroupTls.OFF, gateway, false);
+    public GroupSettings groupSettings(Credentials credentials) {
+        return new GroupSettings(name, cluster, bindAddress, clusterPort, seeds, credentials, gateway, false);
     }
 }

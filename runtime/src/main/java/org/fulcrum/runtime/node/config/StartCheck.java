@@ -59,6 +59,11 @@ public final class StartCheck {
     private void checkDirectories() {
         attempt("run.directory " + config.runDirectory(), () -> checkWritable(config.runDirectory()));
         attempt("state.directory " + config.stateDirectory(), () -> ProgramDirectory.useForLibraries(config));
+        config.security()
+                .auditFile()
+                .ifPresent(file -> attempt(
+                        "audit.file " + file,
+                        () -> checkWritable(file.toAbsolutePath().resolveSibling(""))));
         config.recordDirectory()
                 .ifPresent(directory -> attempt("record.directory " + directory, () -> checkWritable(directory)));
     }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.PolicySnapshot;
@@ -23,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores what this member knows about the cluster. Gossip brings the figures of all members. Some members also send
- * their lists of processes and moves directly to this member. This class also sends snapshots to listeners.
- * Thread-safe. The lock is held only while the tables are used.
+ * their lists of processes and moves directly to this member. This class also notifies listeners. Thread-safe. The lock
+ * is held only while the tables are used.
  */
 public final class ClusterState {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterState.class);
@@ -35,7 +36,7 @@ public final class ClusterState {
     private final Consumer<String> onMemberRemoved;
     private final MemberTable<NodeReport> members;
     private final ReportCache reportCache = new ReportCache();
-    private final CopyOnWriteArrayList<Consumer<ClusterSnapshot>> listeners = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, String> foreignSites = new HashMap<>();
     private volatile boolean changed;
     private volatile long minIncarnation;
@@ -45,7 +46,7 @@ public final class ClusterState {
      *
      * @param site name of the site that this member belongs to
      * @param policy returns the policy of the cluster, as this member knows it
-     * @param onMemberRemoved receives the name of a member that has left, was restarted, or was silent for too long
+     * @param onMemberRemoved receives the name of a member that has left or was silent for too long
      */
     public ClusterState(String self, String site, Supplier<PolicySnapshot> policy, Consumer<String> onMemberRemoved) {
         this.policy = policy;
@@ -143,10 +144,7 @@ public final class ClusterState {
     private void handle(MemberTable.Effect effect) {
         switch (effect) {
             case MemberTable.Effect.Appeared e -> LOG.info("{}: member {} appeared", self, e.name());
-            case MemberTable.Effect.Restarted e -> {
-                LOG.info("{}: member {} was restarted", self, e.name());
-                onMemberRemoved.accept(e.name());
-            }
+            case MemberTable.Effect.Restarted e -> LOG.info("{}: member {} was restarted", self, e.name());
             case MemberTable.Effect.Departed e -> {
                 LOG.info("{}: member {} left the cluster", self, e.name());
                 onMemberRemoved.accept(e.name());
@@ -211,7 +209,14 @@ public final class ClusterState {
     }
 
     public ClusterSnapshot snapshot() {
-        List<MemberTable.Row<NodeReport>> rows = rows();
+        return snapshot(report -> report);
+    }
+
+    /** Returns a snapshot of the reports as {@code view} changes them. */
+    ClusterSnapshot snapshot(UnaryOperator<NodeReport> view) {
+        List<MemberTable.Row<NodeReport>> rows = rows().stream()
+                .map(row -> new MemberTable.Row<>(row.name(), view.apply(row.report()), row.ageMillis()))
+                .toList();
         Map<String, String> siteOfMember;
         synchronized (members) {
             siteOfMember = Map.copyOf(foreignSites);
@@ -221,14 +226,19 @@ public final class ClusterState {
 
     /** Returns the latest report of a home node about one of its processes. */
     public Optional<HomeReport> homeReport(String node, int pid) {
+        return homeReports(node).stream().filter(home -> home.pid() == pid).findFirst();
+    }
+
+    /** Returns the latest reports of a home node about its processes. */
+    public List<HomeReport> homeReports(String node) {
         return rows().stream()
                 .filter(row -> row.name().equals(node))
                 .flatMap(row -> row.report().homes().stream())
-                .filter(home -> home.pid() == pid)
-                .findFirst();
+                .toList();
     }
 
-    public Operator.Subscription subscribe(Consumer<ClusterSnapshot> listener) {
+    /** Calls a listener on the thread of the heartbeat when snapshots have changed. */
+    Operator.Subscription subscribe(Runnable listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
@@ -237,16 +247,15 @@ public final class ClusterState {
         return !listeners.isEmpty();
     }
 
-    /** Sends a snapshot to the listeners if something has changed. */
+    /** Calls the listeners if something has changed. */
     void publish() {
         if (!changed || listeners.isEmpty()) {
             return;
         }
         changed = false;
-        ClusterSnapshot snapshot = snapshot();
-        for (Consumer<ClusterSnapshot> listener : listeners) {
+        for (Runnable listener : listeners) {
             try {
-                listener.accept(snapshot);
+                listener.run();
             } catch (RuntimeException broken) {
                 LOG.error("a snapshot listener failed, it will get the next snapshot", broken);
             }

@@ -6,14 +6,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.cluster.AccessControl;
 import org.fulcrum.runtime.cluster.ControlMessage;
 import org.fulcrum.runtime.cluster.ControlPlane;
 import org.fulcrum.runtime.cluster.GossipListener;
 import org.fulcrum.runtime.cluster.GroupSettings;
 import org.fulcrum.runtime.cluster.NodeReport;
-import org.fulcrum.runtime.cluster.PeerRequestHandler;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
+import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.scheduling.PolicyKeeper;
 
@@ -27,6 +31,7 @@ public final class Membership implements AutoCloseable {
     private final long incarnation;
     private final ClusterState clusterState;
     private final ControlPlane controlPlane;
+    private final CommandLines commandLines;
     private final PolicyKeeper policy;
     private final PartnerSites partnerSites;
     private final CompletableFuture<Heartbeat> heartbeat = new CompletableFuture<>();
@@ -34,7 +39,7 @@ public final class Membership implements AutoCloseable {
     private Membership(
             GroupSettings settings,
             long incarnation,
-            Supplier<PeerRequestHandler> requests,
+            Function<ClusterState, AccessControl> access,
             PolicyKeeper policy,
             PartnerSites partnerSites)
             throws IOException {
@@ -44,9 +49,16 @@ public final class Membership implements AutoCloseable {
         this.incarnation = incarnation;
         CompletableFuture<ControlPlane> joined = new CompletableFuture<>();
         this.clusterState = new ClusterState(name, settings.cluster(), policy::snapshot, member -> {
-            CompletableFuture<Void> unusedNext = joined.thenAccept(p -> p.endQuestions(member));
+            CompletableFuture<Void> unusedNext =
+                    joined.thenAccept(p -> p.requests().endQuestions(member));
         });
-        this.controlPlane = ControlPlane.join(settings, requests, gossipListener(), partnerSites::attached);
+        this.controlPlane = ControlPlane.join(
+                settings,
+                access.apply(clusterState),
+                FramedRequests.opener(settings.credentials()),
+                gossipListener(),
+                partnerSites::attached);
+        this.commandLines = new CommandLines(controlPlane.requests()::commands);
         joined.complete(controlPlane);
     }
 
@@ -87,11 +99,11 @@ public final class Membership implements AutoCloseable {
     public static Membership join(
             GroupSettings settings,
             long incarnation,
-            Supplier<PeerRequestHandler> requests,
+            Function<ClusterState, AccessControl> access,
             PolicyKeeper policy,
             PartnerSites partnerSites)
             throws IOException {
-        return new Membership(settings, incarnation, requests, policy, partnerSites);
+        return new Membership(settings, incarnation, access, policy, partnerSites);
     }
 
     /**
@@ -121,6 +133,40 @@ public final class Membership implements AutoCloseable {
             heartbeat.join().refreshOwnReport();
             heartbeat.join().fetchLists();
         }
+    }
+
+    /**
+     * Returns a current snapshot with command lines. May wait 2.5 s for other nodes. {@code view} hides parts of
+     * reports.
+     */
+    public ClusterSnapshot snapshot(UnaryOperator<NodeReport> view) {
+        refresh();
+        commandLines.update(otherNodesOfSite()).join();
+        return knownSnapshot(view);
+    }
+
+    /** Calls a listener with every new snapshot. {@code view} hides parts of reports. */
+    public Operator.Subscription subscribe(UnaryOperator<NodeReport> view, Consumer<ClusterSnapshot> listener) {
+        return clusterState.subscribe(() -> {
+            CompletableFuture<Void> update = commandLines.update(otherNodesOfSite());
+            if (!update.isDone()) {
+                CompletableFuture<Void> unusedNext = update.thenRun(clusterState::markChanged);
+            }
+            listener.accept(knownSnapshot(view));
+        });
+    }
+
+    private ClusterSnapshot knownSnapshot(UnaryOperator<NodeReport> view) {
+        return clusterState.snapshot(report -> view.apply(commandLines.complete(report)));
+    }
+
+    /** Returns the nodes of the local site, without this member and without observers. */
+    public List<MemberTable.Row<NodeReport>> otherNodesOfSite() {
+        return clusterState.rows().stream()
+                .filter(row -> !row.name().equals(name)
+                        && !row.report().observer()
+                        && row.report().site().equals(partnerSites.site()))
+                .toList();
     }
 
     /** Returns the relations of this member to other sites. */

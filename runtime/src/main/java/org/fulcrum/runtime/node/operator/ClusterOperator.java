@@ -1,10 +1,13 @@
 package org.fulcrum.runtime.node.operator;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
@@ -18,38 +21,47 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.cluster.ControlPlane;
+import org.fulcrum.runtime.cluster.ControlMessage.VersionedPolicy;
+import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.NodeRequests;
+import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.job.JobRules;
+import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.membership.ClusterState;
+import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.scheduling.JobHosts;
 import org.fulcrum.runtime.scheduling.Placement;
+import org.fulcrum.runtime.scheduling.PolicyKeeper;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Role;
 
-/**
- * Queries and commands of one user at this member. Requests about processes whose home is this node are handled here.
- * Other requests are sent to the home node of the process. Thread-safe.
- */
+/** Queries and commands of one user at this member. Each command goes to the node that carries it out. Thread-safe. */
 public final class ClusterOperator implements Operator {
-    private final int uid;
+    private static final long RECENT_MILLIS = 3_000;
+
+    private final Caller caller;
+    private final UnaryOperator<NodeReport> view;
     private final MemberParts member;
 
     /**
      * The parts of a member that all its users share.
      *
      * @param self name of the member
-     * @param clusterState what the member knows about the cluster
-     * @param controlPlane sends requests to other members
-     * @param refresh updates the data that a snapshot contains
-     * @param policyCommands changes the cluster's policy
+     * @param membership what the member knows about the cluster, and its connections
      * @param nodeParts parts that only a node has; empty for an observer
      */
-    public record MemberParts(
-            String self,
-            ClusterState clusterState,
-            ControlPlane controlPlane,
-            Runnable refresh,
-            PolicyCommands policyCommands,
-            Optional<NodeParts> nodeParts) {}
+    public record MemberParts(String self, Membership membership, Optional<NodeParts> nodeParts) {
+        /** Returns what the member knows about the cluster. */
+        public ClusterState clusterState() {
+            return membership.clusterState();
+        }
+
+        /** Returns the means to ask nodes. */
+        public NodeRequests requests() {
+            return membership.controlPlane().requests();
+        }
+    }
 
     /**
      * The parts that a node has and an observer does not have.
@@ -63,20 +75,26 @@ public final class ClusterOperator implements Operator {
     public record NodeParts(
             HomeNodeRequests homeRequests, Engine engine, Placement placement, JobHosts jobHosts, JobRules jobRules) {}
 
-    public ClusterOperator(int uid, MemberParts member) {
-        this.uid = uid;
+    /** Creates the operator of a caller. {@code view} hides from reports what the caller may not see. */
+    public ClusterOperator(Caller caller, UnaryOperator<NodeReport> view, MemberParts member) {
+        this.caller = caller;
+        this.view = view;
         this.member = member;
+    }
+
+    /** Returns the user for whom this operator acts. */
+    public Caller caller() {
+        return caller;
     }
 
     @Override
     public ClusterSnapshot snapshot() {
-        member.refresh().run();
-        return member.clusterState().snapshot();
+        return member.membership().snapshot(view);
     }
 
     @Override
     public Subscription subscribe(Consumer<ClusterSnapshot> listener) {
-        return member.clusterState().subscribe(listener);
+        return member.membership().subscribe(view, listener);
     }
 
     @Override
@@ -86,42 +104,17 @@ public final class ClusterOperator implements Operator {
 
     /** Runs preflight. Without a target, runs only the checks that do not depend on the target. */
     public CompletableFuture<Verdict> explain(ProcessKey process, Optional<Destination> to) {
-        return isLocal(process) && member.nodeParts().isPresent()
-                ? runAsync(() -> member.nodeParts().get().homeRequests().explain(process.pid(), to, uid))
-                : member.controlPlane().explain(process.home(), process.pid(), to.map(Destination::word), uid);
+        return member.requests().explain(process.home(), process.pid(), to.map(Destination::word), caller);
     }
 
     @Override
     public CompletableFuture<MoveResult> move(ProcessKey process, Destination to, MoveOrder order) {
-        return isLocal(process) && member.nodeParts().isPresent()
-                ? moveLocalProcess(member.nodeParts().get().homeRequests(), process.pid(), to, order)
-                : member.controlPlane().move(process.home(), process.pid(), to.word(), order, uid);
-    }
-
-    private CompletableFuture<MoveResult> moveLocalProcess(
-            HomeNodeRequests homeRequests, int pid, Destination to, MoveOrder order) {
-        CompletableFuture<MoveResult> result = new CompletableFuture<>();
-        Thread.ofVirtual().name("ordering").start(() -> {
-            try {
-                CompletableFuture<Boolean> unusedEnd = homeRequests
-                        .move(pid, to, order, uid)
-                        .handle((ended, failed) -> failed == null
-                                ? result.complete(ended)
-                                : result.completeExceptionally(new OperatorException("internal", failed.toString())));
-            } catch (OperatorException refused) {
-                result.completeExceptionally(refused);
-            } catch (RuntimeException failed) {
-                result.completeExceptionally(new OperatorException("internal", failed.toString()));
-            }
-        });
-        return result;
+        return member.requests().move(process.home(), process.pid(), to.word(), order, caller);
     }
 
     @Override
     public CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
-        return isLocal(process) && member.nodeParts().isPresent()
-                ? runAsync(() -> member.nodeParts().get().homeRequests().changeTerms(process.pid(), change, uid))
-                : member.controlPlane().changeTerms(process.home(), process.pid(), change, uid);
+        return member.requests().changeTerms(process.home(), process.pid(), change, caller);
     }
 
     @Override
@@ -132,39 +125,70 @@ public final class ClusterOperator implements Operator {
     /** Makes a running process a managed process, with these changes to its terms. */
     public CompletableFuture<ProcessKey> adopt(int pid, ProcessTerms.Change terms) {
         return member.nodeParts()
-                .map(local -> runAsync(() -> local.engine().register(pid, uid, terms)))
+                .map(local -> runAsync(() -> register(local.engine(), pid, terms)))
                 .orElseGet(() -> CompletableFuture.failedFuture(new OperatorException(
                         "observer",
                         member.self() + " is an observer; run `fulcrum adopt` on the node of the process")));
     }
 
+    private ProcessKey register(Engine engine, int pid, ProcessTerms.Change terms) throws OperatorException {
+        // The engine refuses every process that does not belong to the given user.
+        int owner = ProcFs.realId(pid, "Uid")
+                .filter(uid -> uid != 0 && caller.role() == Role.OPERATOR)
+                .orElse(caller.uid());
+        return engine.register(pid, caller.actingUid(owner), terms);
+    }
+
     @Override
-    public CompletableFuture<NodeAvailability> orderNode(
-            String node, NodeAvailability.Order order, String reason, String by) {
-        return node.equals(member.self()) && member.nodeParts().isPresent()
-                ? runAsync(() -> member.nodeParts().get().homeRequests().changeAvailability(order, reason, by, uid))
-                : member.controlPlane().changeAvailability(node, order, reason, by, uid);
+    public CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason) {
+        return member.requests().changeAvailability(node, order, reason, caller);
     }
 
     @Override
     public CompletableFuture<DrainPlan> drainPlan(String node) {
-        return node.equals(member.self()) && member.nodeParts().isPresent()
-                ? runAsync(() -> member.nodeParts().get().homeRequests().planDrain(uid))
-                : member.controlPlane().planDrain(node, uid);
+        // A host does not know the arguments of its guests.
+        return member.requests()
+                .planDrain(node, caller)
+                .thenApplyAsync(plan -> plan.withCommandsOf(snapshot()), Thread::startVirtualThread);
     }
 
     @Override
-    public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes, String by) {
-        return runAsync(() -> member.policyCommands().change(changes, by, uid));
+    public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes) {
+        return orderPolicy(node -> member.requests().changePolicy(node, changes, caller));
     }
 
     @Override
-    public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order, String by) {
-        return runAsync(() -> member.policyCommands().orderSite(site, order, by, uid));
+    public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order) {
+        return orderPolicy(node -> member.requests().orderSite(node, site, order, caller));
     }
 
-    private boolean isLocal(ProcessKey process) {
-        return process.home().equals(member.self());
+    /** Lets all nodes of the site refuse the certificates of a node or person, or accept them again. */
+    public CompletableFuture<PolicySnapshot> forbid(String name, boolean forbidden) {
+        return orderPolicy(node -> member.requests().forbid(node, name, forbidden, caller));
+    }
+
+    /**
+     * Sends an order for the policy to this node. An observer uses the first node that has recent news, so its orders
+     * build on each other.
+     */
+    private CompletableFuture<PolicySnapshot> orderPolicy(Function<String, CompletableFuture<VersionedPolicy>> order) {
+        Optional<String> node = member.nodeParts().isPresent()
+                ? Optional.of(member.self())
+                : member.membership().otherNodesOfSite().stream()
+                        .min(Comparator.comparingLong(
+                                        (MemberTable.Row<NodeReport> row) -> Math.max(row.ageMillis(), RECENT_MILLIS))
+                                .thenComparing(MemberTable.Row::name))
+                        .map(MemberTable.Row::name);
+        if (node.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    new OperatorException("no-node", "no node is known that could change the policy"));
+        }
+        return order.apply(node.get()).thenApply(changed -> {
+            PolicyKeeper policy = member.membership().policy();
+            policy.receive(changed);
+            member.clusterState().markChanged();
+            return policy.snapshot();
+        });
     }
 
     /** Runs a request on a new thread, because the request may block. */

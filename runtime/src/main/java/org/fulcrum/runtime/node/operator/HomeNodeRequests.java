@@ -18,6 +18,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.cluster.PeerRequestHandler;
+import org.fulcrum.runtime.cluster.ProcessCommand;
 import org.fulcrum.runtime.core.balance.BestNode;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
@@ -36,8 +37,9 @@ import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.scheduling.NodeViews;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.fulcrum.runtime.security.Action;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Role;
 
 /**
  * Handles requests about the processes whose home is this node. The requests come from local users and from other
@@ -45,7 +47,6 @@ import org.slf4j.LoggerFactory;
  * a node, and calls the engine. Thread-safe. The methods may block.
  */
 public final class HomeNodeRequests implements PeerRequestHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(HomeNodeRequests.class);
 
     private final BalanceInputs inputs;
     private final Engine engine;
@@ -71,8 +72,8 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     }
 
     @Override
-    public Verdict explain(int pid, Optional<Destination> to, int uid) throws OperatorException {
-        Engine.HomeProcess process = requireOwnedProcess(pid, uid);
+    public Verdict explain(int pid, Optional<Destination> to, Caller caller) throws OperatorException {
+        Engine.HomeProcess process = requireOwnedProcess(pid, caller);
         if (to.isEmpty()) {
             return engine.explain(pid, Optional.empty());
         }
@@ -86,9 +87,14 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     }
 
     @Override
-    public CompletableFuture<MoveResult> move(int pid, Destination to, MoveOrder order, int uid)
+    public CompletableFuture<MoveResult> move(int pid, Destination to, MoveOrder order, Caller caller)
             throws OperatorException {
-        Engine.HomeProcess process = requireOwnedProcess(pid, uid);
+        Engine.HomeProcess process = requireOwnedProcess(pid, caller);
+        if (caller.role() != Role.ADMIN && engine.isPrivileged(pid)) {
+            throw new OperatorException(
+                    "privileged",
+                    "process " + process.key() + " has more rights than its user; only administrators may move it");
+        }
         BestNode.Choice choice = resolveTarget(process, to, order);
         Optional<String> target = choice.node();
         if (target.isEmpty() || (to instanceof Destination.Best && target.get().equals(process.node()))) {
@@ -99,47 +105,35 @@ public final class HomeNodeRequests implements PeerRequestHandler {
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(new MoveResult.Refused(List.of(refusal.get())));
         }
-        LOG.info(
-                "user {} orders a move of {} from {} to {} {}",
-                uid,
-                process.key(),
-                process.node(),
-                target.get(),
-                choice.reason());
+
         manualMoves.storeOrder(process.key(), order);
         return engine.move(pid, target.get(), order);
     }
 
     @Override
-    public ProcessTerms changeTerms(int pid, ProcessTerms.Change change, int uid) throws OperatorException {
-        Engine.HomeProcess process = requireOwnedProcess(pid, uid);
-        ProcessTerms now = engine.changeTerms(pid, uid, change);
-        LOG.info("user {} changed the terms of {}: {}", uid, process.key(), now.describe());
-        return now;
+    public ProcessTerms changeTerms(int pid, ProcessTerms.Change change, Caller caller) throws OperatorException {
+        Engine.HomeProcess process = requireOwnedProcess(pid, caller);
+        return engine.changeTerms(pid, caller.actingUid(process.uid()), change);
     }
 
     @Override
-    public NodeAvailability changeAvailability(NodeAvailability.Order order, String reason, String by, int uid)
+    public NodeAvailability changeAvailability(NodeAvailability.Order order, String reason, Caller caller)
             throws OperatorException {
-        requireRoot(uid);
-        return nodeDrain.changeAvailability(order, reason, by);
+        caller.require(Action.of(order));
+        return nodeDrain.changeAvailability(order, reason, caller.toString());
     }
 
     @Override
-    public DrainPlan planDrain(int uid) throws OperatorException {
-        requireRoot(uid);
+    public DrainPlan planDrain(Caller caller) throws OperatorException {
+        caller.require(Action.DRAIN_PLAN);
         return drainPreview.plan();
     }
 
-    private void requireRoot(int uid) throws OperatorException {
-        if (uid != 0) {
-            throw new OperatorException("not-root", "only root may cordon, drain or undrain node " + inputs.self());
-        }
-    }
-
     @Override
-    public Optional<String> hostOf(int pid) {
-        return findProcess(pid).map(Engine.HomeProcess::node);
+    public List<ProcessCommand> commands(Caller caller) {
+        return clusterState.homeReports(inputs.self()).stream()
+                .map(home -> ProcessCommand.of(home).visibleTo(caller))
+                .toList();
     }
 
     @Override
@@ -183,29 +177,22 @@ public final class HomeNodeRequests implements PeerRequestHandler {
                 .anyMatch(row -> row.name().equals(node) && row.report().site().equals(site));
     }
 
-    /**
-     * Returns the current state of a managed process whose home is this node; empty when there is none with this pid.
-     */
+    @Override
     public Optional<Engine.HomeProcess> findProcess(int pid) {
         return engine.homeProcesses().stream()
                 .filter(home -> home.key().pid() == pid)
                 .findFirst();
     }
 
-    /** Returns the current state of a managed process. Throws an error if the user is neither its owner nor root. */
-    public Engine.HomeProcess requireOwnedProcess(int pid, int uid) throws OperatorException {
+    /** Returns the current state of a managed process. Throws an error if the caller does not control it. */
+    public Engine.HomeProcess requireOwnedProcess(int pid, Caller caller) throws OperatorException {
         Engine.HomeProcess process = findProcess(pid)
                 .orElseThrow(() -> new OperatorException(
                         "unknown-process",
                         "node " + inputs.self() + " has no managed process " + pid
                                 + "; `fulcrum ps --all` lists managed"
                                 + " processes, `fulcrum adopt PID` makes a running process managed"));
-        if (uid != 0 && uid != process.uid()) {
-            throw new OperatorException(
-                    "not-yours",
-                    "process " + process.key() + " belongs to user " + process.uid()
-                            + "; only this user and root may send requests for it");
-        }
+        caller.requireControlOf(process.key(), process.uid());
         return process;
     }
 

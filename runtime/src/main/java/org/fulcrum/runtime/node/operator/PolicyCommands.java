@@ -3,30 +3,30 @@ package org.fulcrum.runtime.node.operator;
 import java.util.List;
 import java.util.Map;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.runtime.cluster.ControlMessage.VersionedPolicy;
+import org.fulcrum.runtime.cluster.PolicyOrders;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.node.membership.Membership;
+import org.fulcrum.runtime.security.Caller;
 
-/** Changes the policy of the cluster, and sends the new policy to all members at once. Only root may do this. */
-public record PolicyCommands(Membership membership) {
-    /** Changes values of the policy. Possible errors: {@code not-root} and {@code bad-policy}. */
-    PolicySnapshot change(Map<String, String> changes, String by, int uid) throws OperatorException {
-        if (uid != 0) {
-            throw new OperatorException("not-root", "only root may change the policy of the cluster");
-        }
-        return publish(membership.policy().change(changes, by));
+/** Changes the policy of the cluster, and sends the new policy to all members at once. */
+public record PolicyCommands(Membership membership) implements PolicyOrders {
+    @Override
+    public VersionedPolicy change(Map<String, String> changes, Caller caller) throws OperatorException {
+        membership.policy().change(changes, caller.toString());
+        return publish();
     }
 
-    /**
-     * Detaches or attaches another site. Possible errors: {@code not-root}, {@code unknown-site} and
-     * {@code bad-policy}.
-     */
-    PolicySnapshot orderSite(String site, SiteOrder order, String by, int uid) throws OperatorException {
-        if (uid != 0) {
-            throw new OperatorException("not-root", "only root may detach a site or attach it again");
-        }
+    @Override
+    public VersionedPolicy forbid(String name, boolean forbidden, Caller caller) throws OperatorException {
+        membership.policy().changeForbidden(name, forbidden, caller.toString());
+        return publish();
+    }
+
+    @Override
+    public VersionedPolicy orderSite(String site, SiteOrder order, Caller caller) throws OperatorException {
         List<String> others = membership.clusterState().snapshot().sites().stream()
                 .filter(s -> !s.local())
                 .map(SiteSnapshot::name)
@@ -37,14 +37,13 @@ public record PolicyCommands(Membership membership) {
                     "no other site is named " + site + "; known sites: "
                             + (others.isEmpty() ? "none" : String.join(", ", others)));
         }
-        return publish(membership.policy().changeAttachment(site, order, others, by));
+        membership.policy().changeAttachment(site, order, others, caller.toString());
+        return publish();
     }
 
-    private PolicySnapshot publish(PolicySnapshot changed) {
-        membership
-                .policy()
-                .versionedPolicy()
-                .ifPresent(news -> membership.controlPlane().sendPolicy(news, true));
+    private VersionedPolicy publish() {
+        VersionedPolicy changed = membership.policy().versionedPolicy().orElseThrow();
+        membership.controlPlane().sendPolicy(changed, true);
         membership.clusterState().markChanged();
         return changed;
     }

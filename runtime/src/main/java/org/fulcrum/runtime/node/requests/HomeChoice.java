@@ -11,6 +11,7 @@ import org.fulcrum.runtime.linux.PeerCredentials;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.scheduling.JobHosts;
+import org.fulcrum.runtime.security.Caller;
 
 /** The home node for a program that a launcher registers. */
 sealed interface HomeChoice {
@@ -29,7 +30,7 @@ sealed interface HomeChoice {
     record OtherNode(String node, JobTicket ticket) implements HomeChoice {}
 
     /** Chooses the home node for a request {@code register}. */
-    static HomeChoice of(ClusterOperator.MemberParts member, RequestFields fields, PeerCredentials caller)
+    static HomeChoice of(ClusterOperator.MemberParts member, RequestFields fields, PeerCredentials caller, Caller user)
             throws OperatorException {
         Optional<ClusterOperator.NodeParts> node = member.nodeParts();
         if (node.isEmpty()) {
@@ -39,7 +40,7 @@ sealed interface HomeChoice {
         return switch (fields.optionalText("home").orElse(bestByDefault ? "best" : "here")) {
             case "here" -> new ThisNode(false, Optional.empty());
             case "chosen" -> new ThisNode(true, Optional.empty());
-            case "best" -> best(member, node.get().jobHosts(), caller);
+            case "best" -> best(member, node.get().jobHosts(), caller, user);
             default -> throw new OperatorException("bad-request", "\"home\" must be best, here or chosen");
         };
     }
@@ -51,7 +52,8 @@ sealed interface HomeChoice {
                 || ProcFs.environment(caller.pid()).containsKey("PMIX_RANK");
     }
 
-    private static HomeChoice best(ClusterOperator.MemberParts member, JobHosts hosts, PeerCredentials caller) {
+    private static HomeChoice best(
+            ClusterOperator.MemberParts member, JobHosts hosts, PeerCredentials caller, Caller user) {
         Map<String, String> refusals = new LinkedHashMap<>();
         try {
             JobOwner owner = CallerRights.of(caller);
@@ -62,7 +64,7 @@ sealed interface HomeChoice {
                 }
                 try {
                     return new OtherNode(
-                            node, LocalReplies.await(member.controlPlane().requestJob(node, owner)));
+                            node, LocalReplies.await(member.requests().requestJob(node, owner, user)));
                 } catch (OperatorException refused) {
                     refusals.put(node, String.valueOf(refused.getMessage()));
                 }

@@ -21,9 +21,13 @@ import org.fulcrum.runtime.job.StartedJobs;
 import org.fulcrum.runtime.linux.PeerCredentials;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.move.ManagedMarker;
+import org.fulcrum.runtime.node.access.NodeAccess;
+import org.fulcrum.runtime.node.access.Operation;
 import org.fulcrum.runtime.node.membership.CpuBaseline;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.socket.VerbHandler;
+import org.fulcrum.runtime.security.Action;
+import org.fulcrum.runtime.security.Caller;
 
 /**
  * Handles the requests at the local socket. This class handles {@code register}, {@code started}, {@code adopt},
@@ -37,36 +41,43 @@ public final class LocalVerbs implements VerbHandler {
 
     private final ClusterOperator.MemberParts member;
     private final SelfService selfService;
-    private final NodeVerbs nodeVerbs;
+    private final NodeAccess access;
+    private final SecurityVerbs securityVerbs;
     private final StartedJobs startedJobs = new StartedJobs();
 
-    public LocalVerbs(ClusterOperator.MemberParts member) {
+    public LocalVerbs(ClusterOperator.MemberParts member, NodeAccess access) {
         this.member = member;
-        this.selfService = new SelfService(member);
-        this.nodeVerbs = new NodeVerbs(member.self());
+        this.selfService = new SelfService(member, access);
+        this.access = access;
+        this.securityVerbs = new SecurityVerbs(member, access.log());
     }
 
     @Override
     public JsonObject handle(JsonObject request, PeerCredentials caller, Progress progress)
             throws OperatorException, IOException {
-        ClusterOperator operator = new ClusterOperator(caller.uid(), member);
+        Caller user = access.people().localUser(caller.uid());
+        ClusterOperator operator = new ClusterOperator(user, access.viewOf(user), member);
         RequestFields fields = new RequestFields(request);
         String verb = fields.text("verb");
         return switch (verb) {
             case "register" -> register(operator, fields, caller);
-            case "adopt" -> adopt(operator, fields.number("pid"), ProcessTerms.Change.NONE);
+            case "adopt" -> adoptAndAudit(operator, fields.number("pid"));
             case "started" -> started(fields, caller);
             case "snapshot" -> snapshot(operator);
             case "lanes" -> lanes();
             case "explain" -> explain(operator, fields);
             case "migrate" -> migrate(operator, fields, progress);
             case "terms" -> terms(operator, fields);
-            case "standing" -> nodeVerbs.standing(operator, fields, caller);
-            case "drain-plan" -> nodeVerbs.plan(operator, fields);
-            case "best-nodes" -> nodeVerbs.bestNodes(member, fields);
-            case "site" -> nodeVerbs.site(operator, fields, caller);
-            case "policy" -> nodeVerbs.policy(operator, fields, caller);
-            case "move", "join", "invite", "where" -> selfService.answer(verb, fields, caller, progress);
+            case "standing" -> NodeVerbs.standing(operator, fields);
+            case "drain-plan" -> NodeVerbs.plan(operator, fields);
+            case "best-nodes" -> NodeVerbs.bestNodes(member, fields);
+            case "site" -> NodeVerbs.site(operator, fields);
+            case "policy" -> NodeVerbs.policy(operator, fields);
+            case "keys" -> securityVerbs.keys(user);
+            case "forbid" -> securityVerbs.forbid(operator, fields);
+            case "events" -> securityVerbs.events(user, fields);
+            case "console" -> ConsoleCalls.answer(operator, fields, member.self());
+            case "move", "join", "invite", "where" -> selfService.answer(verb, fields, caller, operator, progress);
             default -> throw new OperatorException("unknown-verb", "no such verb: " + verb);
         };
     }
@@ -79,11 +90,15 @@ public final class LocalVerbs implements VerbHandler {
             throws OperatorException {
         int pid = fields.number("pid");
         if (pid != caller.pid()) {
-            throw new OperatorException(
-                    "not-yours",
-                    "cannot register pid " + pid + ": the caller is pid " + caller.pid() + "; use adopt instead");
+            throw access.auditFailure(
+                    operator.caller(),
+                    Operation.on(Action.RUN, member.self(), pid, ""),
+                    new OperatorException(
+                            "not-yours",
+                            "cannot register pid " + pid + ": the caller is pid " + caller.pid()
+                                    + "; use adopt instead"));
         }
-        return switch (HomeChoice.of(member, fields, caller)) {
+        return switch (HomeChoice.of(member, fields, caller, operator.caller())) {
             case HomeChoice.OtherNode(String node, JobTicket ticket) ->
                 LocalReplies.ok(
                         "ticket",
@@ -184,22 +199,36 @@ public final class LocalVerbs implements VerbHandler {
         return value.map("true"::equals);
     }
 
-    /** Changes the class of a process, and what nodes may do with the process automatically. */
-    private JsonObject terms(ClusterOperator operator, RequestFields fields) throws OperatorException {
+    static ProcessTerms.Change termsChange(RequestFields fields) throws OperatorException {
         Optional<String> className = fields.optionalText("class");
         Optional<ProcessTerms.Kind> kind = className.flatMap(ProcessTerms.Kind::parse);
         if (className.isPresent() && kind.isEmpty()) {
             throw new OperatorException(
                     "bad-request", "unknown class '" + className.get() + "'; use urgent, normal or overdue");
         }
-        ProcessTerms.Change change =
-                new ProcessTerms.Change(kind, optionalBoolean(fields, "auto"), optionalBoolean(fields, "others"));
+        return new ProcessTerms.Change(kind, optionalBoolean(fields, "auto"), optionalBoolean(fields, "others"));
+    }
+
+    /** Changes the class of a process, and what nodes may do with the process automatically. */
+    private JsonObject terms(ClusterOperator operator, RequestFields fields) throws OperatorException {
+        ProcessTerms.Change change = termsChange(fields);
         if (change.equals(ProcessTerms.Change.NONE)) {
             throw new OperatorException(
                     "bad-request", "nothing to change; give a class, --auto on|off or --other-clusters on|off");
         }
         return LocalReplies.ok(
                 "terms", SnapshotJson.terms(LocalReplies.await(operator.changeTerms(process(fields), change))));
+    }
+
+    private JsonObject adoptAndAudit(ClusterOperator operator, int pid) throws OperatorException {
+        Operation operation = Operation.on(Action.ADOPT, member.self(), pid, "");
+        try {
+            JsonObject answer = adopt(operator, pid, ProcessTerms.Change.NONE);
+            access.auditSuccess(operator.caller(), operation);
+            return answer;
+        } catch (OperatorException refused) {
+            throw access.auditFailure(operator.caller(), operation, refused);
+        }
     }
 
     private static JsonObject adopt(ClusterOperator operator, int pid, ProcessTerms.Change terms)
@@ -218,14 +247,18 @@ public final class LocalVerbs implements VerbHandler {
                 "verdict", SnapshotJson.verdict(LocalReplies.await(operator.explain(process(fields), to))));
     }
 
+    static MoveOrder moveOrder(RequestFields fields) {
+        boolean mismatch =
+                fields.optionalText("allowCpuMismatch").filter("true"::equals).isPresent();
+        return mismatch ? MoveOrder.PLAIN.withCpuMismatchAllowed() : MoveOrder.PLAIN;
+    }
+
     private JsonObject migrate(ClusterOperator operator, RequestFields fields, Progress progress)
             throws OperatorException, IOException {
         ProcessKey process = process(fields);
-        boolean mismatch =
-                fields.optionalText("allowCpuMismatch").filter("true"::equals).isPresent();
-        MoveOrder order = mismatch ? MoveOrder.PLAIN.withCpuMismatchAllowed() : MoveOrder.PLAIN;
+
         CompletableFuture<MoveResult> pendingResult =
-                operator.move(process, Destination.parse(fields.text("to")), order);
+                operator.move(process, Destination.parse(fields.text("to")), moveOrder(fields));
         boolean wait = fields.optionalText("wait").map("true"::equals).orElse(true);
         Optional<MoveResult> result = LocalReplies.awaitAtMost(pendingResult, wait ? PROGRESS_MILLIS : NO_WAIT_MILLIS);
         while (wait && result.isEmpty()) {

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.node.requests;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -10,9 +9,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.SiteOrder;
-import org.fulcrum.runtime.linux.PeerCredentials;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
-import org.fulcrum.runtime.node.report.UserNames;
 import org.fulcrum.runtime.scheduling.JobHosts;
 
 /**
@@ -20,53 +17,47 @@ import org.fulcrum.runtime.scheduling.JobHosts;
  * {@code site} and {@code best-nodes}.
  */
 final class NodeVerbs {
-    private final String self;
-    private final UserNames users = new UserNames(Path.of("/etc/passwd"));
+    private NodeVerbs() {}
 
-    NodeVerbs(String self) {
-        this.self = self;
-    }
+    static JsonObject standing(Operator operator, RequestFields fields) throws OperatorException {
 
-    JsonObject standing(Operator operator, RequestFields fields, PeerCredentials caller) throws OperatorException {
-        String by = users.of(caller.uid()) + "@" + self;
         return LocalReplies.ok(
                 "standing",
                 SnapshotJson.availability(LocalReplies.await(operator.orderNode(
                         fields.text("node"),
                         order(fields.text("order")),
-                        fields.optionalText("reason").orElse(""),
-                        by))));
+                        fields.optionalText("reason").orElse("")))));
     }
 
-    JsonObject plan(Operator operator, RequestFields fields) throws OperatorException {
+    static JsonObject plan(Operator operator, RequestFields fields) throws OperatorException {
         return LocalReplies.ok("plan", SnapshotJson.plan(LocalReplies.await(operator.drainPlan(fields.text("node")))));
     }
 
     /** Returns the policy. If the request contains changes, the policy is changed first. */
-    JsonObject policy(Operator operator, RequestFields fields, PeerCredentials caller) throws OperatorException {
+    static JsonObject policy(Operator operator, RequestFields fields) throws OperatorException {
         Map<String, String> changes = fields.textMap("changes");
         if (changes.isEmpty()) {
             return LocalReplies.ok(
                     "policy", SnapshotJson.policy(operator.snapshot().policy()));
         }
-        String by = users.of(caller.uid()) + "@" + self;
-        return LocalReplies.ok("policy", SnapshotJson.policy(LocalReplies.await(operator.changePolicy(changes, by))));
+
+        return LocalReplies.ok("policy", SnapshotJson.policy(LocalReplies.await(operator.changePolicy(changes))));
     }
 
     /** Detaches another site, or attaches the other site again. */
-    JsonObject site(Operator operator, RequestFields fields, PeerCredentials caller) throws OperatorException {
-        String by = users.of(caller.uid()) + "@" + self;
+    static JsonObject site(Operator operator, RequestFields fields) throws OperatorException {
+
         return LocalReplies.ok(
                 "policy",
-                SnapshotJson.policy(LocalReplies.await(
-                        operator.orderSite(fields.text("site"), siteOrder(fields.text("order")), by))));
+                SnapshotJson.policy(
+                        LocalReplies.await(operator.orderSite(fields.text("site"), siteOrder(fields.text("order"))))));
     }
 
     /**
      * Returns the best nodes for the processes of a job, as a text such as {@code n1:4 n2:2}. A C component parses this
      * text, so the format is simple.
      */
-    JsonObject bestNodes(ClusterOperator.MemberParts member, RequestFields fields) throws OperatorException {
+    static JsonObject bestNodes(ClusterOperator.MemberParts member, RequestFields fields) throws OperatorException {
         JobHosts hosts = member.nodeParts()
                 .orElseThrow(() ->
                         new OperatorException("no-node", "this member is an observer; ask a node that runs processes"))
@@ -83,7 +74,7 @@ final class NodeVerbs {
                         .collect(Collectors.joining(" "))));
     }
 
-    private static SiteOrder siteOrder(String word) throws OperatorException {
+    static SiteOrder siteOrder(String word) throws OperatorException {
         try {
             return SiteOrder.valueOf(word.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException unknown) {
@@ -91,7 +82,7 @@ final class NodeVerbs {
         }
     }
 
-    private static NodeAvailability.Order order(String word) throws OperatorException {
+    static NodeAvailability.Order order(String word) throws OperatorException {
         try {
             return NodeAvailability.Order.valueOf(word.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException unknown) {

@@ -19,8 +19,12 @@ import org.fulcrum.runtime.cluster.HomeReport;
 import org.fulcrum.runtime.linux.PeerCredentials;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.node.access.NodeAccess;
+import org.fulcrum.runtime.node.access.Operation;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.socket.VerbHandler.Progress;
+import org.fulcrum.runtime.security.Action;
+import org.fulcrum.runtime.security.Caller;
 
 /**
  * Handles requests of a managed process about its own location (paper §2.2). {@code move} moves the process to a node.
@@ -56,22 +60,25 @@ final class SelfService {
     private static final List<String> ALREADY_THERE_CODES = List.of("there-already", "no-better-node");
 
     private final ClusterOperator.MemberParts member;
+    private final NodeAccess access;
 
-    SelfService(ClusterOperator.MemberParts member) {
+    SelfService(ClusterOperator.MemberParts member, NodeAccess access) {
+        this.access = access;
         this.member = member;
     }
 
-    JsonObject answer(String verb, RequestFields fields, PeerCredentials caller, Progress progress)
+    JsonObject answer(
+            String verb, RequestFields fields, PeerCredentials caller, ClusterOperator operator, Progress progress)
             throws OperatorException, IOException {
-        Engine.HomeProcess asker = awaitArrival(asker(fields, caller), progress);
+        Engine.HomeProcess asker = awaitArrival(asker(fields, caller, operator.caller()), progress);
         return switch (verb) {
-            case "move" -> move(caller.uid(), asker.key(), Destination.parse(fields.text("to")), progress);
+            case "move" -> move(operator, asker.key(), Destination.parse(fields.text("to")), progress);
             case "join" -> {
                 Destination target =
                         new Destination.Node(locate(process(fields)).node());
-                yield move(caller.uid(), asker.key(), target, progress);
+                yield move(operator, asker.key(), target, progress);
             }
-            case "invite" -> invite(asker, process(fields), progress);
+            case "invite" -> invite(operator, asker, process(fields), progress);
             case "where" -> where(asker);
             default -> throw new OperatorException("unknown-verb", "no such verb: " + verb);
         };
@@ -81,20 +88,27 @@ final class SelfService {
      * Returns the process that sent the request. A new child of a managed process may not be a managed process yet. In
      * this case, the request makes the child a managed process.
      */
-    private Engine.HomeProcess asker(RequestFields fields, PeerCredentials caller) throws OperatorException {
+    private Engine.HomeProcess asker(RequestFields fields, PeerCredentials caller, Caller user)
+            throws OperatorException {
         int pid = switch (fields.optionalText("asker").orElse("self")) {
             case "self" -> caller.pid();
             case "parent" -> ProcFs.parent(caller.pid()).orElseThrow(() -> parentUnknown(caller.pid()));
             default -> throw new OperatorException("bad-request", "\"asker\" must be self or parent");
         };
         ClusterOperator.NodeParts local = member.nodeParts().orElseThrow(() -> notManaged(pid));
-        if (local.homeRequests().findProcess(pid).isEmpty()) {
-            if (ProcFs.parent(pid).flatMap(local.homeRequests()::findProcess).isEmpty()) {
-                throw notManaged(pid);
-            }
-            local.engine().register(pid, caller.uid(), ProcessTerms.Change.NONE);
+        boolean managed = local.homeRequests().findProcess(pid).isPresent();
+        if (!managed
+                && ProcFs.parent(pid).flatMap(local.homeRequests()::findProcess).isEmpty()) {
+            throw notManaged(pid);
         }
-        return local.homeRequests().requireOwnedProcess(pid, caller.uid());
+        try {
+            if (!managed) {
+                local.engine().register(pid, caller.uid(), ProcessTerms.Change.NONE);
+            }
+            return local.homeRequests().requireOwnedProcess(pid, user);
+        } catch (OperatorException refused) {
+            throw access.auditFailure(user, Operation.on(Action.MIGRATE, member.self(), pid, "self-service"), refused);
+        }
     }
 
     /**
@@ -161,7 +175,7 @@ final class SelfService {
                         .filter(home -> home.residency() != Residency.LOST)
                         .map(home -> new NodeAndOwner(home.node(), home.uid()))
                 : report(key).or(() -> {
-                    member.refresh().run(); // the home node may not have sent its list of processes yet
+                    member.membership().refresh(); // the home node may not have sent its list of processes yet
                     return report(key);
                 });
         return location.orElseThrow(() -> new OperatorException(
@@ -185,16 +199,19 @@ final class SelfService {
      * Moves another process to the node of the asker. Both processes must have the same owner, even if the asker
      * belongs to root.
      */
-    private JsonObject invite(Engine.HomeProcess asker, ProcessKey guest, Progress progress)
+    private JsonObject invite(ClusterOperator operator, Engine.HomeProcess asker, ProcessKey guest, Progress progress)
             throws OperatorException, IOException {
         int uid = locate(guest).uid();
         if (uid != asker.uid()) {
-            throw new OperatorException(
-                    "not-yours",
-                    "process " + guest + " belongs to user " + uid + ", and " + asker.key() + " to user " + asker.uid()
-                            + "; a process can invite only processes of its own user");
+            throw access.auditFailure(
+                    operator.caller(),
+                    Operation.on(Action.MIGRATE, guest.home(), guest.pid(), "to " + asker.node()),
+                    new OperatorException(
+                            "not-yours",
+                            "process " + guest + " belongs to user " + uid + ", and " + asker.key() + " to user "
+                                    + asker.uid() + "; a process can invite only processes of its own user"));
         }
-        return move(asker.uid(), guest, new Destination.Node(asker.node()), progress);
+        return move(operator, guest, new Destination.Node(asker.node()), progress);
     }
 
     private JsonObject where(Engine.HomeProcess asker) {
@@ -204,10 +221,9 @@ final class SelfService {
         return answer;
     }
 
-    private JsonObject move(int uid, ProcessKey process, Destination to, Progress progress)
+    private JsonObject move(ClusterOperator operator, ProcessKey process, Destination to, Progress progress)
             throws OperatorException, IOException {
-        CompletableFuture<MoveResult> pendingResult =
-                new ClusterOperator(uid, member).move(process, to, MoveOrder.PLAIN);
+        CompletableFuture<MoveResult> pendingResult = operator.move(process, to, MoveOrder.PLAIN);
         Optional<MoveResult> result = LocalReplies.awaitAtMost(pendingResult, PROGRESS_MILLIS);
         while (result.isEmpty()) {
             progress.send(progressLine(process));

@@ -2,7 +2,9 @@ package org.fulcrum.runtime.node.socket;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import org.fulcrum.runtime.linux.LocalConnection;
 import org.fulcrum.runtime.linux.LocalSocket;
 import org.slf4j.Logger;
@@ -10,8 +12,14 @@ import org.slf4j.LoggerFactory;
 
 /** The server side of a node's local socket. */
 public final class LocalServer implements AutoCloseable {
-    /** Max number of connected callers. Further callers get an error and are disconnected. */
-    public static final int MAX_CONNECTIONS = 64;
+    /** Max number of connections of one user. Further callers get an error and are disconnected. */
+    public static final int MAX_USER_CONNECTIONS = 64;
+
+    /** Max number of root's connections. Other users cannot use them up. */
+    public static final int MAX_ROOT_CONNECTIONS = 128;
+
+    /** Max number of connections of all users except root. */
+    private static final int MAX_SHARED_CONNECTIONS = 256;
 
     /** Timeout for each read from a caller and each write to a caller, milliseconds. */
     public static final int TIMEOUT_MILLIS = 10_000;
@@ -21,7 +29,10 @@ public final class LocalServer implements AutoCloseable {
 
     private final LocalSocket socket;
     private final VerbHandler handler;
-    private final AtomicInteger open = new AtomicInteger();
+
+    /** The user id of each open connection. */
+    private final List<Integer> connectedUids = new ArrayList<>();
+
     private volatile boolean closed;
 
     private LocalServer(LocalSocket socket, VerbHandler handler) {
@@ -64,23 +75,36 @@ public final class LocalServer implements AutoCloseable {
 
     private void accept(LocalConnection connection) {
         Session session = new Session(connection, handler);
-        if (open.incrementAndGet() > MAX_CONNECTIONS) {
-            open.decrementAndGet();
-            session.refuse("busy", MAX_CONNECTIONS + " callers are already connected; try again in a second");
+        int uid = connection.peer().uid();
+        if (!admit(uid)) {
+            session.refuse("busy", "too many callers are already connected; try again in a second");
             return;
         }
         Thread.ofPlatform()
                 .daemon()
                 .name("caller-" + connection.peer().pid())
                 .stackSize(STACK_BYTES)
-                .start(() -> serve(session));
+                .start(() -> serve(session, uid));
     }
 
-    private void serve(Session session) {
+    private synchronized boolean admit(int uid) {
+        int ofRoot = Collections.frequency(connectedUids, 0);
+        boolean hasRoom = uid == 0
+                ? ofRoot < MAX_ROOT_CONNECTIONS
+                : Collections.frequency(connectedUids, uid) < MAX_USER_CONNECTIONS
+                        && connectedUids.size() - ofRoot < MAX_SHARED_CONNECTIONS;
+        return hasRoom && connectedUids.add(uid);
+    }
+
+    private synchronized void release(Integer uid) {
+        connectedUids.remove(uid);
+    }
+
+    private void serve(Session session, int uid) {
         try {
             session.run();
         } finally {
-            open.decrementAndGet();
+            release(uid);
         }
     }
 

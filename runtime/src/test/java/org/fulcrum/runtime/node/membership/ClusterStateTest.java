@@ -79,7 +79,7 @@ class ClusterStateTest {
         clusterState.receiveNews(report(1, 1, 0.5));
         receiveGossip(report(2, 1, 0.5), 0);
         assertEquals(List.of(), knownReport().homes());
-        assertEquals(List.of("n2"), removedMembers);
+        assertEquals(List.of(), removedMembers, "the new runtime may already be answering questions");
     }
 
     @Test

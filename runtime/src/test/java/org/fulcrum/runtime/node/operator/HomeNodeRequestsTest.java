@@ -39,16 +39,19 @@ import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.scheduling.PeerEstimates;
 import org.fulcrum.runtime.scheduling.ProcessSender;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Role;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which users may send requests for a process, and which node is chosen as {@code best}. */
 class HomeNodeRequestsTest {
-    private static final int OWNER = 1000;
-    private static final int OTHER_USER = 1001;
+    private static final Caller OWNER = new Caller("ada", Role.OWNER, "n1", 1000);
+    private static final Caller OTHER_USER = new Caller("bob", Role.OWNER, "n1", 1001);
+    private static final Caller ROOT = new Caller("root", Role.ADMIN, "n1", 0);
 
     private final ClusterState clusterState = new ClusterState("n1", "a", Policies::defaultPolicy, removed -> {});
-    private final ScriptedEngine engine = new ScriptedEngine("n1", OWNER, new AllWelcome());
+    private final ScriptedEngine engine = new ScriptedEngine("n1", OWNER.uid(), new AllWelcome());
     private final HomeNodeRequests requests;
 
     HomeNodeRequestsTest(@TempDir Path directory) {
@@ -82,7 +85,7 @@ class HomeNodeRequestsTest {
                 nodeDrain,
                 new DrainPreview(inputs, engine, unusedMoves),
                 new JobAdmission("n1", JobRules.DEFAULT, owner -> new JobTicket("127.0.0.1", 7801, "")));
-        engine.homes.add(ScriptedEngine.process("n1", 100, OWNER, "n1", Optional.empty()));
+        engine.homes.add(ScriptedEngine.process("n1", 100, OWNER.uid(), "n1", Optional.empty()));
         engine.movesMayEnd.complete(null);
     }
 
@@ -104,7 +107,7 @@ class HomeNodeRequestsTest {
     @Test
     void onlyOwnerAndRootMayRequestMoves() throws Exception {
         assertTrue(requests.explain(100, Optional.empty(), OWNER).possible());
-        assertTrue(requests.explain(100, Optional.empty(), 0).possible());
+        assertTrue(requests.explain(100, Optional.empty(), ROOT).possible());
         OperatorException refused =
                 assertThrows(OperatorException.class, () -> requests.explain(100, Optional.empty(), OTHER_USER));
         assertEquals("not-yours", refused.code());
@@ -162,13 +165,12 @@ class HomeNodeRequestsTest {
     @Test
     void onlyRootMayCordonDrainOrOpenNode() throws Exception {
         OperatorException refused = assertThrows(
-                OperatorException.class,
-                () -> requests.changeAvailability(NodeAvailability.Order.CORDON, "", "ada@n1", OWNER));
+                OperatorException.class, () -> requests.changeAvailability(NodeAvailability.Order.CORDON, "", OWNER));
         assertEquals("not-root", refused.code());
         assertThrows(OperatorException.class, () -> requests.planDrain(OWNER));
-        requests.changeAvailability(NodeAvailability.Order.CORDON, "why", "root@n1", 0);
+        requests.changeAvailability(NodeAvailability.Order.CORDON, "why", ROOT);
         assertTrue(engine.guestRefusal.orElseThrow().contains("by root@n1: why"));
-        requests.changeAvailability(NodeAvailability.Order.OPEN, "", "root@n1", 0);
+        requests.changeAvailability(NodeAvailability.Order.OPEN, "", ROOT);
         assertTrue(engine.guestRefusal.isEmpty());
     }
 
@@ -185,14 +187,15 @@ class HomeNodeRequestsTest {
         assertEquals(refusal(ProcessTerms.Change.NOT_AUTOMATIC, OWNER), "not-root");
         assertEquals(refusal(overdue, OTHER_USER), "not-yours");
         assertEquals(
-                ProcessTerms.Kind.URGENT, requests.changeTerms(100, urgent, 0).kind());
+                ProcessTerms.Kind.URGENT,
+                requests.changeTerms(100, urgent, ROOT).kind());
         assertEquals(ProcessTerms.DEFAULT, requests.changeTerms(100, normal, OWNER));
         assertFalse(requests.changeTerms(100, ProcessTerms.Change.NOT_AUTOMATIC, OWNER)
                 .automatic());
     }
 
-    private String refusal(ProcessTerms.Change change, int uid) {
-        return assertThrows(OperatorException.class, () -> requests.changeTerms(100, change, uid))
+    private String refusal(ProcessTerms.Change change, Caller caller) {
+        return assertThrows(OperatorException.class, () -> requests.changeTerms(100, change, caller))
                 .code();
     }
 
@@ -217,10 +220,10 @@ class HomeNodeRequestsTest {
         MoveOrder faster = MoveOrder.automatic(new MoveOrder.Motive("goes to a faster node", 2, 1));
         MoveOrder relief = MoveOrder.automatic(new MoveOrder.Motive("leaves a node that is short of memory", 0, 1));
         Destination n2 = new Destination.Node("n2");
-        assertFalse(isBlockedByManualMove(requests.move(100, n2, faster, 0)));
+        assertFalse(isBlockedByManualMove(requests.move(100, n2, faster, ROOT)));
         assertFalse(isBlockedByManualMove(requests.move(100, new Destination.Node("n3"), MoveOrder.PLAIN, OWNER)));
-        assertTrue(isBlockedByManualMove(requests.move(100, n2, faster, 0)));
-        assertFalse(isBlockedByManualMove(requests.move(100, n2, relief, 0)));
+        assertTrue(isBlockedByManualMove(requests.move(100, n2, faster, ROOT)));
+        assertFalse(isBlockedByManualMove(requests.move(100, n2, relief, ROOT)));
     }
 
     private static boolean isBlockedByManualMove(CompletableFuture<MoveResult> result) {

@@ -141,7 +141,8 @@ class LocalServerTest {
     @Test
     void serverAnswersBusyAtConnectionLimitAndRecovers() throws Exception {
         List<SocketChannel> idle = new ArrayList<>();
-        for (int i = 0; i < LocalServer.MAX_CONNECTIONS; i++) {
+        boolean isRoot = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+        for (int i = 0; i < (isRoot ? LocalServer.MAX_ROOT_CONNECTIONS : LocalServer.MAX_USER_CONNECTIONS); i++) {
             SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
             channel.connect(UnixDomainSocketAddress.of(path));
             idle.add(channel);

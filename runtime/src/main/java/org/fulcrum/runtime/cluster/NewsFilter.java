@@ -1,18 +1,18 @@
 package org.fulcrum.runtime.cluster;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jgroups.Address;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Filters reports and gossip from other sites. A report is accepted only if its sender belongs to an attached site and
- * the reported member belongs to the sender's site. The reported member must not have the name of a member of the local
- * site. Questions are not filtered: a site that is being detached must still be able to ask. Thread-safe.
+ * Filters the news of other sites and of consoles. Another site must be attached, and may report only its own members,
+ * under names that no other site uses. A console may report only itself, as an observer. Thread-safe.
  */
-final class SiteNewsFilter {
-    private static final Logger LOG = LoggerFactory.getLogger(SiteNewsFilter.class);
+final class NewsFilter {
+    private static final Logger LOG = LoggerFactory.getLogger(NewsFilter.class);
 
     private final String site;
     private final MemberDirectory directory;
@@ -24,7 +24,7 @@ final class SiteNewsFilter {
      *
      * @param attached test whether the site with a given name is attached
      */
-    SiteNewsFilter(String site, MemberDirectory directory, Predicate<String> attached) {
+    NewsFilter(String site, MemberDirectory directory, Predicate<String> attached) {
         this.site = site;
         this.directory = directory;
         this.isAttached = attached;
@@ -32,6 +32,9 @@ final class SiteNewsFilter {
 
     /** Returns whether a member's report about itself is accepted. */
     boolean accepts(Address from, NodeReport report) {
+        if (ConsoleAddress.matches(from) && directory.otherSite(from).isEmpty()) {
+            return isConsole(report);
+        }
         return directory
                 .otherSite(from)
                 .map(other -> accepts(other, report.site(), report.name()))
@@ -40,12 +43,45 @@ final class SiteNewsFilter {
 
     /** Returns the accepted entries of a gossip window. */
     List<AddressedEntry> acceptedEntries(Address from, List<AddressedEntry> window) {
+        if (ConsoleAddress.matches(from) && directory.otherSite(from).isEmpty()) {
+            return window.stream()
+                    .limit(1)
+                    .filter(own -> ConsoleAddress.matches(own.address())
+                            && own.gossipEntry()
+                                    .report()
+                                    .filter(this::isConsole)
+                                    .isPresent())
+                    .toList();
+        }
         return directory
                 .otherSite(from)
                 .map(other -> window.stream()
                         .filter(e -> accepts(other, siteOf(e), e.gossipEntry().name()))
                         .toList())
                 .orElse(window);
+    }
+
+    /** Returns whether a member may report that the member with a name has left. */
+    boolean acceptsFarewell(Address from, String name) {
+        return isLocalNode(from) || directory.address(name).equals(Optional.of(from));
+    }
+
+    /** Returns whether a member may ask for the report of this member. */
+    boolean acceptsReportRequest(Address from) {
+        return directory.otherSite(from).map(isAttached::test).orElse(true);
+    }
+
+    /** Returns whether a sender is a node of the local site. Only these nodes spread the policy. */
+    boolean isLocalNode(Address from) {
+        return !ConsoleAddress.matches(from) && directory.otherSite(from).isEmpty();
+    }
+
+    private boolean isConsole(NodeReport report) {
+        return report.observer()
+                && report.address().isEmpty()
+                && report.site().equals(site)
+                && report.equals(report.withoutLists())
+                && directory.address(report.name()).map(ConsoleAddress::matches).orElse(true);
     }
 
     private static String siteOf(AddressedEntry entry) {
@@ -56,7 +92,7 @@ final class SiteNewsFilter {
         boolean isOwnMember = memberSite.equals(senderSite) && !senderSite.equals(site);
         boolean isNameInUse = directory
                 .address(name)
-                .filter(known -> directory.otherSite(known).isEmpty())
+                .filter(known -> !directory.otherSite(known).equals(Optional.of(senderSite)))
                 .isPresent();
         if ((!isOwnMember || isNameInUse) && logLimit.allows(System.nanoTime() / 1_000_000)) {
             LOG.warn(
@@ -65,7 +101,7 @@ final class SiteNewsFilter {
                     name,
                     memberSite,
                     isNameInUse
-                            ? "the local site has a member with the same name; rename one of them"
+                            ? "another site has a member with the same name; rename one of them"
                             : "a site may report only its own members");
         }
         return isOwnMember && !isNameInUse && isAttached.test(senderSite);

@@ -15,12 +15,12 @@ import org.jgroups.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Which news from other sites is accepted. */
-class SiteNewsFilterTest {
+class NewsFilterTest {
     private static final Address GATEWAY_OF_B = new SiteUUID(new UUID(1, 2), "n3", "b");
 
     private final MemberDirectory directory = new MemberDirectory("a", true);
     private Set<String> detached = Set.of();
-    private final SiteNewsFilter filter = new SiteNewsFilter("a", directory, site -> !detached.contains(site));
+    private final NewsFilter filter = new NewsFilter("a", directory, site -> !detached.contains(site));
 
     private static AddressedEntry entry(String name, String site) {
         NodeReport report = Reports.node(name).site(site).build();
@@ -47,8 +47,8 @@ class SiteNewsFilterTest {
 
     @Test
     void foreignMemberWithNameOfLocalMemberIsIgnored() {
-        directory.storeSender("n2", 1, new SiteUUID(new UUID(3, 4), "n2", "a"));
-        directory.storeSender("n3", 1, GATEWAY_OF_B);
+        directory.storeSender(Reports.node("n2").build(), new SiteUUID(new UUID(3, 4), "n2", "a"));
+        directory.storeSender(Reports.node("n3").build(), GATEWAY_OF_B);
         assertEquals(List.of("n3"), acceptedNames(GATEWAY_OF_B, entry("n2", "b"), entry("n3", "b")));
     }
 

@@ -1,0 +1,67 @@
+package org.fulcrum.runtime.node.access;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.cluster.ControlMessage;
+import org.fulcrum.runtime.security.Action;
+
+/**
+ * What a request asks for, in the terms of permissions and of the audit log.
+ *
+ * @param node the node that carries out the request
+ * @param process the process that the request is about
+ * @param detail target, reason or new values
+ */
+public record Operation(Action action, String node, Optional<ProcessKey> process, String detail) {
+    /** Returns an operation on a process. */
+    public static Operation on(Action action, String home, int pid, String detail) {
+        return new Operation(action, home, pid > 0 ? Optional.of(new ProcessKey(home, pid)) : Optional.empty(), detail);
+    }
+
+    private static Operation on(Action action, String node, String detail) {
+        return new Operation(action, node, Optional.empty(), detail);
+    }
+
+    static Operation of(String node, ControlMessage.Question question) {
+        return switch (question) {
+            case ControlMessage.ExplainQuestion q ->
+                on(Action.EXPLAIN, node, q.pid(), q.destination().orElse(""));
+            case ControlMessage.MoveQuestion q -> on(Action.MIGRATE, node, q.pid(), "to " + q.destination());
+            case ControlMessage.TermsQuestion q -> on(Action.CLASS, node, q.pid(), describe(q.change()));
+            case ControlMessage.AvailabilityQuestion q -> on(Action.of(q.order()), node, q.reason());
+            case ControlMessage.PlanQuestion q -> on(Action.DRAIN_PLAN, node, "");
+            case ControlMessage.PolicyQuestion q ->
+                on(
+                        Action.POLICY,
+                        node,
+                        q.changes().entrySet().stream()
+                                .map(c -> c.getKey() + "=" + c.getValue())
+                                .collect(Collectors.joining(" ")));
+            case ControlMessage.SiteQuestion q ->
+                on(Action.SITE, node, q.order().name().toLowerCase(Locale.ROOT) + " " + q.site());
+            case ControlMessage.ForbidQuestion q ->
+                on(Action.KEY, node, (q.forbidden() ? "forbid " : "allow ") + q.name());
+            case ControlMessage.KeysQuestion q -> on(Action.VIEW, node, "keys");
+            case ControlMessage.CommandsQuestion q -> on(Action.VIEW, node, "command lines");
+            case ControlMessage.JobQuestion q ->
+                on(Action.RUN, node, "as user " + q.owner().uid());
+            case ControlMessage.ReserveQuestion q ->
+                on(Action.NODE_REQUEST, node, "host " + q.request().process());
+            case ControlMessage.FilesQuestion q -> on(Action.NODE_REQUEST, node, "compare files");
+            case ControlMessage.MailQuestion q -> on(Action.NODE_REQUEST, node, "find a mailbox");
+        };
+    }
+
+    private static String describe(ProcessTerms.Change change) {
+        return Stream.of(
+                        change.kind().map(ProcessTerms.Kind::word),
+                        change.automatic().map(on -> "auto=" + on),
+                        change.otherSites().map(on -> "others=" + on))
+                .flatMap(Optional::stream)
+                .collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,61 @@
+package org.fulcrum.runtime.node.membership;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.cluster.RequestStream;
+import org.fulcrum.runtime.cluster.WireCodec;
+import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.StreamClient;
+import org.fulcrum.runtime.wire.StreamServer;
+
+/** Carries requests and answers between members as frames on the stream port. */
+public final class FramedRequests implements RequestStream {
+    /** Type of all frames on such a connection. */
+    private static final int MESSAGE = 80;
+
+    private final FrameStream stream;
+
+    private FramedRequests(FrameStream stream) {
+        this.stream = stream;
+        stream.limit(WireCodec.MAX_BYTES);
+    }
+
+    /** Returns the means to connect to other nodes with these credentials. */
+    public static RequestStream.Opener opener(Credentials credentials) {
+        StreamClient client = new StreamClient(credentials);
+        return to -> new FramedRequests(client.open(to.host(), to.port(), to.node(), Frames.PURPOSE_REQUESTS));
+    }
+
+    /** Passes the connections for requests from a stream port to a server. */
+    public static void serve(StreamServer port, Consumer<RequestStream> server) {
+        port.serve(Frames.PURPOSE_REQUESTS, stream -> server.accept(new FramedRequests(stream)));
+    }
+
+    @Override
+    public Optional<Identity> peer() {
+        return stream.peer();
+    }
+
+    @Override
+    public void send(byte[] message) throws IOException {
+        stream.send(MESSAGE, 0, message);
+    }
+
+    @Override
+    public byte[] receive() throws IOException {
+        stream.receive();
+        if (stream.type() != MESSAGE) {
+            throw new IOException("received a frame of type " + stream.type() + " instead of a request or answer");
+        }
+        return stream.payload();
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+    }
+}

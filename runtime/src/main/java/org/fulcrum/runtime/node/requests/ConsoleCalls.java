@@ -1,0 +1,44 @@
+package org.fulcrum.runtime.node.requests;
+
+import com.google.gson.JsonObject;
+import java.util.concurrent.CompletableFuture;
+import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.node.socket.ApiJson;
+
+/**
+ * Handles the request {@code console}, with which a console at the local socket calls the methods of {@link Operator}.
+ * The fields are those of the verbs with the same names. The answer is the complete value, as {@link ApiJson} writes
+ * it.
+ */
+final class ConsoleCalls {
+    private ConsoleCalls() {}
+
+    static JsonObject answer(Operator operator, RequestFields fields, String self) throws OperatorException {
+        String call = fields.text("call");
+        CompletableFuture<?> pending = switch (call) {
+            case "snapshot" -> CompletableFuture.completedFuture(operator.snapshot());
+            case "explain" -> operator.explain(fields.process("process", self), Destination.parse(fields.text("to")));
+            case "migrate" ->
+                operator.move(
+                        fields.process("process", self),
+                        Destination.parse(fields.text("to")),
+                        LocalVerbs.moveOrder(fields));
+            case "terms" -> operator.changeTerms(fields.process("process", self), LocalVerbs.termsChange(fields));
+            case "standing" ->
+                operator.orderNode(
+                        fields.text("node"),
+                        NodeVerbs.order(fields.text("order")),
+                        fields.optionalText("reason").orElse(""));
+            case "drain-plan" -> operator.drainPlan(fields.text("node"));
+            case "policy" -> operator.changePolicy(fields.textMap("changes"));
+            case "site" -> operator.orderSite(fields.text("site"), NodeVerbs.siteOrder(fields.text("order")));
+            default -> throw new OperatorException("unknown-verb", "no such call: " + call);
+        };
+        // Each step of a move has its own timeout, so the wait needs none.
+        return LocalReplies.ok(
+                "value",
+                ApiJson.write(LocalReplies.awaitAtMost(pending, Long.MAX_VALUE).orElseThrow()));
+    }
+}

@@ -1,0 +1,50 @@
+package org.fulcrum.runtime.security;
+
+import java.util.Locale;
+import org.fulcrum.runtime.api.NodeAvailability;
+
+/** What a caller can request, with the role that the request needs at least. */
+public enum Action {
+    VIEW(Role.VIEWER, "see the cluster"),
+    EXPLAIN(Role.OWNER, "examine a program"),
+    MIGRATE(Role.OWNER, "move a program"),
+    CLASS(Role.OWNER, "change the terms of a program"),
+    ADOPT(Role.OWNER, "let Fulcrum manage a program"),
+    RUN(Role.OWNER, "start a program"),
+    DRAIN_PLAN(Role.OPERATOR, "see the plan of a drain"),
+    DRAIN(Role.OPERATOR, "drain a node"),
+    CORDON(Role.OPERATOR, "cordon a node"),
+    UNDRAIN(Role.OPERATOR, "undrain a node"),
+    POLICY(Role.ADMIN, "change the policy of the cluster"),
+    SITE(Role.ADMIN, "detach a site or attach it again"),
+    KEY(Role.ADMIN, "forbid or allow a node or person"),
+    /** A step of a move or of a message between two nodes. */
+    NODE_REQUEST(Role.ADMIN, "send the requests of nodes");
+
+    final Role role;
+    final String description;
+
+    Action(Role role, String description) {
+        this.role = role;
+        this.description = description;
+    }
+
+    /** Returns the action that changes the availability of a node. */
+    public static Action of(NodeAvailability.Order order) {
+        return switch (order) {
+            case CORDON -> CORDON;
+            case DRAIN -> DRAIN;
+            case OPEN -> UNDRAIN;
+        };
+    }
+
+    /** Returns the name of this action in the audit log. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns whether this action is an order. Other actions appear in the audit log only when they are refused. */
+    public boolean isOrder() {
+        return this != VIEW && this != EXPLAIN && this != DRAIN_PLAN && this != NODE_REQUEST;
+    }
+}

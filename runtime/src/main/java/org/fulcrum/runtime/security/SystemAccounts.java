@@ -1,0 +1,80 @@
+package org.fulcrum.runtime.security;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds users by name or number, also in LDAP and other sources of nsswitch.conf. Runs {@code id}, because a call of
+ * the C library would have no timeout. Stores each answer for 60 s.
+ */
+public final class SystemAccounts {
+    private static final Logger LOG = LoggerFactory.getLogger(SystemAccounts.class);
+    private static final Duration MAX_AGE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Pattern NUMBER_AND_NAME = Pattern.compile("[=,]([0-9]+)\\((.*?)\\)(?=[ ,]|$)");
+    private static final Account ROOT = new Account("root", 0, Set.of());
+
+    private record Lookup(long startNanos, FutureTask<Optional<Account>> task) {}
+
+    private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
+
+    /** Returns the account with this name or number; empty if there is none, or no answer within 3 s. */
+    public Optional<Account> find(String user) {
+        if (user.equals("0") || user.equals(ROOT.name())) {
+            return Optional.of(ROOT);
+        }
+        long now = System.nanoTime();
+        lookups.values().removeIf(lookup -> now - lookup.startNanos() > MAX_AGE.toNanos());
+        Lookup lookup = lookups.computeIfAbsent(user, key -> new Lookup(now, new FutureTask<>(() -> ask(key))));
+        lookup.task().run();
+        try {
+            return lookup.task().get();
+        } catch (ExecutionException failed) {
+            lookups.remove(user, lookup);
+            LOG.warn("cannot look up user {}, so the user has no groups: {}", user, failed.getMessage());
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Account> ask(String user) throws IOException, InterruptedException {
+        ProcessBuilder command = new ProcessBuilder("id", "--", user).redirectError(ProcessBuilder.Redirect.DISCARD);
+        command.environment().put("LC_ALL", "C");
+        Process id = command.start();
+        try {
+            if (!id.waitFor(TIMEOUT)) {
+                throw new IOException("`id` did not answer within " + TIMEOUT.toSeconds() + " s");
+            }
+            return parse(new String(id.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+        } finally {
+            id.destroyForcibly();
+        }
+    }
+
+    /** Reads a line such as {@code uid=1000(ann) gid=100(users) groups=100(users),27(sudo)}. */
+    static Optional<Account> parse(String line) {
+        List<MatchResult> names =
+                NUMBER_AND_NAME.matcher(line.strip()).results().toList();
+        return names.stream()
+                .findFirst()
+                .filter(user -> user.start() == "uid".length())
+                .map(user -> new Account(
+                        user.group(2),
+                        Integer.parseUnsignedInt(user.group(1)),
+                        names.stream().skip(1).map(group -> group.group(2)).collect(Collectors.toSet())));
+    }
+}

@@ -1,0 +1,124 @@
+package org.fulcrum.runtime.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.MoveOrder;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.node.membership.FramedRequests;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.ClusterKey;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.security.Role;
+import org.fulcrum.runtime.wire.StreamServer;
+import org.jgroups.util.UUID;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Questions to a node whose runtime ends and returns. The node is a real stream port, and the test answers. */
+@Timeout(60)
+class NodeRequestsTest {
+    private static final ClusterKey KEY = ClusterKey.create();
+    private static final Caller ANN = new Caller("ann", Role.OPERATOR, "n1", 1000);
+
+    private final WireCodec codec = new WireCodec();
+    private final MemberDirectory directory = new MemberDirectory("a", false);
+    private final Credentials credentials = Credentials.of(KEY, Identity.node("a", "n1"));
+    private final BlockingQueue<RequestStream> connections = new LinkedBlockingQueue<>();
+
+    @AutoClose
+    private final NodeRequests requests =
+            new NodeRequests("n1", credentials, directory, AccessControl.CONSOLE, FramedRequests.opener(credentials));
+
+    private StreamServer port(String certificateName) throws IOException {
+        StreamServer port = new StreamServer(
+                InetAddress.getLoopbackAddress(), 0, Credentials.of(KEY, Identity.node("a", certificateName)));
+        FramedRequests.serve(port, connections::add);
+        return port;
+    }
+
+    private void announce(StreamServer port) {
+        directory.storeSender(
+                Reports.node("n2").address("127.0.0.1:" + port.port()).build(), UUID.randomUUID());
+    }
+
+    private static OperatorException failure(CompletableFuture<?> answer) {
+        return assertInstanceOf(
+                OperatorException.class,
+                assertThrows(ExecutionException.class, answer::get).getCause());
+    }
+
+    @Test
+    void openQuestionIsRepeatedToRestartedNode() throws Exception {
+        try (StreamServer stopped = port("n2");
+                StreamServer restarted = port("n2")) {
+            announce(stopped);
+            CompletableFuture<DrainPlan> plan = requests.planDrain("n2", ANN);
+            Request original;
+            try (RequestStream first = connections.take()) {
+                original = codec.decodeRequest(first.receive());
+                announce(restarted);
+            }
+            try (RequestStream second = connections.take()) {
+                assertEquals(new Request(ANN, original.question()), codec.decodeRequest(second.receive()));
+                second.send(codec.encode(
+                        new ControlMessage.ErrorAnswer(original.question().id(), "test", "restarted n2 answers")));
+                assertEquals("restarted n2 answers", failure(plan).getMessage());
+            }
+        }
+    }
+
+    @Test
+    void acceptedQuestionIsNotRepeated() throws Exception {
+        try (StreamServer port = port("n2")) {
+            announce(port);
+            CompletableFuture<MoveResult> move = requests.move("n2", 100, "n3", MoveOrder.PLAIN, ANN);
+            try (RequestStream stream = connections.take()) {
+                stream.send(codec.encode(new ControlMessage.MoveAccepted(
+                        codec.decodeRequest(stream.receive()).question().id())));
+            }
+            assertEquals("node-silent", failure(move).code());
+            assertTrue(connections.isEmpty());
+        }
+    }
+
+    @Test
+    void questionIsNotSentToAnotherNodeAtTheSameAddress() throws Exception {
+        try (StreamServer port = port("n9")) {
+            announce(port);
+            String message =
+                    String.valueOf(failure(requests.planDrain("n2", ANN)).getMessage());
+            assertTrue(message.endsWith("is spiffe://a/node/n9, not spiffe://a/node/n2"), message);
+            assertTrue(connections.isEmpty());
+        }
+    }
+
+    /** A busy node may be slow to reserve a place. Only a person who has ordered the move waits for it. */
+    @Test
+    void reservationForOrderedMoveHasMoreTimeThanOtherQuestions() {
+        assertEquals(20_000, reserveTimeoutMillis(5, Optional.empty()));
+        assertEquals(5_000, reserveTimeoutMillis(0, Optional.empty()));
+        assertEquals(5_000, reserveTimeoutMillis(5, Samples.request(5).motive()));
+        assertEquals(5_000, OpenQuestions.timeoutMillis(new ControlMessage.PlanQuestion(3)));
+    }
+
+    private static long reserveTimeoutMillis(long moveId, Optional<MoveOrder.Motive> motive) {
+        Reservation.Request r = Samples.request(moveId);
+        return OpenQuestions.timeoutMillis(new ControlMessage.ReserveQuestion(
+                1, new Reservation.Request(r.process(), moveId, r.bytes(), r.uid(), r.cpu(), motive, r.site())));
+    }
+}
