@@ -187,6 +187,9 @@ public final class Nr {
     /** setfsgid(2). */
     public static final int SETFSGID = 123;
 
+    /** fstatfs(2). */
+    public static final int FSTATFS = 138;
+
     /** rt_sigtimedwait(2). */
     public static final int RT_SIGTIMEDWAIT = 128;
 

@@ -89,9 +89,11 @@ public record SyscallRule(
         HOME("homecoming");
 
         private final String word;
+        private final CallClass callClass;
 
         Kind(String word) {
             this.word = word;
+            callClass = CallClass.valueOf(word.split("/")[0].toUpperCase(Locale.ROOT));
         }
 
         /** Returns the kind for a word of the syscall table. Throws IllegalArgumentException if there is none. */
@@ -115,7 +117,7 @@ public record SyscallRule(
 
         /** Returns the class of this kind. */
         public CallClass callClass() {
-            return CallClass.valueOf(word.split("/")[0].toUpperCase(Locale.ROOT));
+            return callClass;
         }
     }
 

@@ -244,7 +244,7 @@ final class BorrowedCalls implements AutoCloseable {
 
     private long write(CallRequest call) throws IOException {
         DescriptorCopy b = descriptors.get((int) call.argument(0));
-        if (b == null || b.type() == BorrowedDescriptors.Type.OTHER || call.bufferCount() != 1 || appends(b)) {
+        if (b == null || !b.runtimeMayWrite() || call.bufferCount() != 1 || appends(b)) {
             return 0;
         }
         long from = call.inputAddress(0);

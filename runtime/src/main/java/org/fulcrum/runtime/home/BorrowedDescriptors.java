@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.ChildProcesses;
 import org.fulcrum.runtime.linux.Descriptors;
@@ -25,6 +26,7 @@ final class BorrowedDescriptors implements AutoCloseable {
     private static final int STAT_BYTES = 144;
     private static final int STAT_MODE = 24;
     private static final int STAT_SIZE = 48;
+    private static final int STAT_BLOCKS = 64;
     private static final int FILE_TYPE_MASK = 0170000;
     private static final int SOCKET = 0140000;
     private static final int REGULAR = 0100000;
@@ -32,6 +34,13 @@ final class BorrowedDescriptors implements AutoCloseable {
     private static final int F_GETFL = 3;
     private static final int F_SETFL = 4;
     private static final int O_DIRECT = 0x4000;
+    private static final int SETUID_SETGID = 06000;
+    private static final int SOL_SOCKET = 1;
+    private static final int SO_DOMAIN = 39;
+    private static final Set<Integer> INTERNET_DOMAINS = Set.of(2, 10);
+
+    /** Types of statfs(2) whose files check the caller at each read or write: proc, sysfs, cgroup and cgroup2. */
+    private static final Set<Long> KERNEL_FILE_SYSTEMS = Set.of(0x9fa0L, 0x6265_6572L, 0x27_e0ebL, 0x6367_7270L);
 
     /** Type of the file to which a descriptor refers. The type determines how to prevent a call from blocking. */
     enum Type {
@@ -47,9 +56,10 @@ final class BorrowedDescriptors implements AutoCloseable {
 
     /**
      * A copy of a descriptor. The fields are the number of the copy in this runtime, the type of the file, and a path.
-     * The path is empty, unless the file is in /proc and shows the deputy.
+     * The path is empty, unless the file is in /proc and shows the deputy. The runtime may write only if a write by
+     * root has the same effect as a write by the program.
      */
-    record DescriptorCopy(int fd, Type type, String procPath) {}
+    record DescriptorCopy(int fd, Type type, String procPath, boolean runtimeMayWrite) {}
 
     private final int pidfd;
     private final int pid;
@@ -84,11 +94,36 @@ final class BorrowedDescriptors implements AutoCloseable {
         if (copy < 0) {
             return null;
         }
-        Type type = type(copy);
-        boolean empty = type == Type.REGULAR_FILE && stat.getLong(STAT_SIZE) == 0; // like all files in /proc
-        DescriptorCopy borrowed = new DescriptorCopy(copy, type, empty ? procPath(copy) : "");
+        DescriptorCopy borrowed = examine(copy);
         copies.put(fd, borrowed);
         return borrowed;
+    }
+
+    private DescriptorCopy examine(int copy) {
+        Type type = type(copy);
+        if (type != Type.REGULAR_FILE) {
+            return new DescriptorCopy(
+                    copy, type, "", type == Type.PIPE || type == Type.SOCKET && isInternetSocket(copy));
+        }
+        boolean empty = stat.getLong(STAT_SIZE) == 0; // like all files in /proc
+        boolean grantsRights = (stat.getInt(STAT_MODE) & SETUID_SETGID) != 0; // a user's write clears these bits
+        if (stat.getLong(STAT_BLOCKS) == 0 && isKernelFile(copy)) {
+            String path = empty ? procPath(copy) : "";
+            return new DescriptorCopy(copy, path.isEmpty() ? Type.OTHER : type, path, false);
+        }
+        return new DescriptorCopy(copy, type, "", !grantsRights);
+    }
+
+    private boolean isKernelFile(int fd) {
+        return Kernel.failed(Kernel.call(Nr.FSTATFS, fd, stat.address()))
+                || KERNEL_FILE_SYSTEMS.contains(stat.getLong(0));
+    }
+
+    /** Unix and netlink sockets report the writer's identity to the receiver. Internet sockets do not. */
+    private boolean isInternetSocket(int fd) {
+        stat.putInt(Integer.BYTES, Integer.BYTES);
+        return Kernel.call(Nr.GETSOCKOPT, fd, SOL_SOCKET, SO_DOMAIN, stat.address(), stat.at(Integer.BYTES), 0) == 0
+                && INTERNET_DOMAINS.contains(stat.getInt(0));
     }
 
     private String procPath(int fd) {

@@ -11,12 +11,15 @@ import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.wire.Frames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Executes the calls that arrive over one stream, or passes them to mirrors. Each call is executed only once, even if
  * the host sends it again. Not thread-safe: used only by the deputy's loop.
  */
 final class CallService implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CallService.class);
     private static final int SMALL_FRAME_BYTES = 4096;
 
     private final Deputy deputy;
@@ -33,6 +36,7 @@ final class CallService implements AutoCloseable {
     private final SignalfdSignals signalfdSignals;
     private final MappedFiles mappedFiles;
     private long fileSizeLimit;
+    private boolean refusalLogged;
 
     /**
      * Creates the service for one stream.
@@ -86,6 +90,10 @@ final class CallService implements AutoCloseable {
 
     /** Accepts a call and ensures that it is executed exactly once. */
     void handle(CallRequest call) throws IOException {
+        if (!CallCheck.allows(call)) {
+            refuse(call);
+            return;
+        }
         calls.incrementAndGet();
         switch (call.nr()) {
             case Nr.EXIT -> exitThread(call);
@@ -133,6 +141,17 @@ final class CallService implements AutoCloseable {
                 execute(call);
             }
         }
+    }
+
+    private void refuse(CallRequest call) throws IOException {
+        if (!refusalLogged) {
+            refusalLogged = true;
+            LOG.warn(
+                    "refused call {} that the host of process {} requested: the syscall table does not forward it in this form; further refusals are not logged",
+                    call.nr(),
+                    deputy.mirrors().pid());
+        }
+        results.send(call, -Errno.EPERM);
     }
 
     private void execute(CallRequest call) throws IOException {

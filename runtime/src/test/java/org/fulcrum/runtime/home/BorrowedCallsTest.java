@@ -2,6 +2,7 @@ package org.fulcrum.runtime.home;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,10 +16,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.Descriptors;
+import org.fulcrum.runtime.linux.Epoll;
+import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Kernel;
 import org.fulcrum.runtime.linux.NativeMemory;
@@ -30,8 +35,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Completes calls during which an earlier runtime was killed. Uses real files and a real stream. */
+/**
+ * Tests the calls that the runtime executes itself, also after an earlier runtime was killed. Uses real files and a
+ * real stream.
+ */
 class BorrowedCallsTest {
     private static final int BYTES = 10_000;
     private static final int DONE_BYTES = 4_000;
@@ -98,15 +108,19 @@ class BorrowedCallsTest {
 
     /** Sends a call as a host does. Returns the request that arrives at home. */
     private CallRequest sendCall(int nr, int flags) throws IOException {
+        return sendCall(nr, flags, 0, BYTES);
+    }
+
+    private CallRequest sendCall(int nr, int flags, long argument1, long argument2) throws IOException {
         byte[] input = (flags & CallLayout.IN) == 0 ? new byte[0] : bytes;
         ByteBuffer payload = ByteBuffer.allocate(CallLayout.BUFFERS + CallLayout.BUFFER_BYTES + input.length)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putInt(NoDeputy.MIRROR_TID)
-                .putInt(1)
+                .putInt(flags == 0 ? 0 : 1)
                 .putLong(nr)
                 .putLong(fd)
-                .putLong(0)
-                .putLong(BYTES)
+                .putLong(argument1)
+                .putLong(argument2)
                 .position(CallLayout.BUFFERS)
                 .putShort((short) 1)
                 .putShort((short) flags)
@@ -124,6 +138,56 @@ class BorrowedCallsTest {
         host.receive();
         assertEquals(Frames.CALL_RESULT, host.type());
         return host.payloadLong(0);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "execve, 59, 0, 0, 0",
+        "mprotect, 10, 0, 0, 0",
+        "unknown call, 9999, 0, 0, 0",
+        "unknown pseudo call, -9, 0, 0, 0",
+        "unknown ioctl, 16, 0, 12345, 0",
+        "read to an address, 0, 0, 4096, 8",
+        "read beyond its buffer, 0, 2, 0, 10001",
+        "write without input, 1, 2, 0, 10000",
+        "poll without input, 7, 2, 1250, 0",
+        "more events than fit, 232, 2, 0, 10000"
+    })
+    void homeRefusesCallsThatTheTableDoesNotForward(String name, int nr, int flags, long argument1, long argument2)
+            throws IOException {
+        try (Epoll epoll = new Epoll();
+                FileHashes hashes = new FileHashes(directory);
+                CallService service = new CallService(
+                        deputy,
+                        home,
+                        new ResultStore(directory.resolve("service"), 1),
+                        descriptors,
+                        readiness,
+                        new SignalfdSignals(deputy, readiness, Map.of()),
+                        new FileServices(hashes, mapping -> false),
+                        epoll,
+                        new AtomicLong(),
+                        -1)) {
+            CallRequest call = sendCall(nr, flags, argument1, argument2);
+            assertFalse(CallCheck.allows(call), name);
+            service.handle(call);
+            assertEquals(-Errno.EPERM, receiveResult());
+        }
+    }
+
+    @Test
+    void writeToSetuidFileIsLeftToTheMirror() throws IOException {
+        Files.setAttribute(file, "unix:mode", 04755);
+        assertEquals(0, calls.execute(sendCall(Nr.WRITE, CallLayout.IN)));
+        assertEquals(0, Files.size(file));
+    }
+
+    @Test
+    void readOfKernelFileIsLeftToTheMirror() throws IOException {
+        Descriptors.close(fd);
+        file = Path.of("/proc/version");
+        fd = open(0);
+        assertEquals(0, calls.execute(sendCall(Nr.READ, CallLayout.OUT)));
     }
 
     @Test
