@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.sim;
 
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -7,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.core.balance.Availability;
@@ -39,6 +44,11 @@ import org.fulcrum.runtime.core.balance.Situation;
 final class RecordLines {
     /** First line of each file. */
     static final String HEADER = "fulcrum-recording 1\n";
+
+    /** Characters that would break a line or act on a terminal. A recording must keep their exact values. */
+    private static final Pattern ESCAPED = Pattern.compile("[%\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
+    private static final Pattern ESCAPES = Pattern.compile("(?:%[0-9A-F]{2})++");
 
     private static final double ROUNDING_STEPS = 1e4;
 
@@ -133,17 +143,13 @@ final class RecordLines {
     }
 
     private static String escaped(String field) {
-        return field.replace("%", "%25")
-                .replace("\t", "%09")
-                .replace("\n", "%0A")
-                .replace("\r", "%0D");
+        return ESCAPED.matcher(field).replaceAll(found -> URLEncoder.encode(found.group(), StandardCharsets.UTF_8));
     }
 
     private static String unescaped(String field) {
-        return field.replace("%09", "\t")
-                .replace("%0A", "\n")
-                .replace("%0D", "\r")
-                .replace("%25", "%");
+        return ESCAPES.matcher(field)
+                .replaceAll(
+                        found -> Matcher.quoteReplacement(URLDecoder.decode(found.group(), StandardCharsets.UTF_8)));
     }
 
     /** A line that has been split into fields. The methods return the fields in their order. */

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.MoveProgress;
 
@@ -73,6 +74,8 @@ public final class ActivityModel {
     /** Returns the progress or the result of a move. Adds the reason if a node ordered the move automatically. */
     private static String detail(Activity activity) {
         String state = activity.result().map(Formats::result).orElseGet(() -> MoveProgress.text(activity));
-        return activity.reason().isEmpty() ? state : state + "; automatic move: the process " + activity.reason();
+        return activity.reason().isEmpty()
+                ? state
+                : state + PlainText.of("; automatic move: the process " + activity.reason());
     }
 }

@@ -12,6 +12,7 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.Region;
 import javafx.scene.layout.StackPane;
 import javafx.scene.layout.VBox;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.decisions.DecisionsModel.Row;
 import org.fulcrum.views.kit.Controls;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +120,7 @@ final class DecisionCell extends ListCell<Row> {
     }
 
     private static Label reason(String text) {
-        Label label = Controls.label("decision-reason", text);
+        Label label = Controls.label("decision-reason", PlainText.of(text));
         label.setWrapText(true);
         return label;
     }

@@ -2,6 +2,7 @@ package org.fulcrum.views.drain;
 
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.plan.PlanModel;
 
@@ -86,7 +87,7 @@ final class DrainText {
 
     /** Returns the state of the node, and who ordered it, when and why; empty if the node takes processes. */
     static String stateDescription(NodeAvailability availability) {
-        return availability.isOpen() ? "" : availability.describe();
+        return availability.isOpen() ? "" : PlainText.of(availability.describe());
     }
 
     /** Returns the label of the button that sends the order. */

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
@@ -37,7 +38,7 @@ public record ProgramRow(ProcessKey process, String command, long bytes, String 
                         s.process(),
                         Formats.program(s.command(), COMMAND_CHARACTERS),
                         UNKNOWN_BYTES,
-                        "stays: " + s.reason(),
+                        "stays: " + PlainText.of(s.reason()),
                         true)));
         return rows;
     }
@@ -73,7 +74,7 @@ public record ProgramRow(ProcessKey process, String command, long bytes, String 
         return availability.stuck().stream()
                 .filter(line -> line.startsWith(prefix))
                 .map(line -> "could not leave so far: "
-                        + line.substring(prefix.length()).replaceFirst("^refused: ", ""))
+                        + PlainText.of(line.substring(prefix.length())).replaceFirst("^refused: ", ""))
                 .findFirst();
     }
 }

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.api.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** Calls a method on the JavaFX thread when the runtime has answered a request, or when the request has failed. */
@@ -38,6 +39,6 @@ public final class Answer {
             return "the request timed out";
         }
         String message = cause == null ? null : cause.getMessage();
-        return message == null || message.isBlank() ? String.valueOf(cause) : message;
+        return PlainText.of(message == null || message.isBlank() ? String.valueOf(cause) : message);
     }
 }

@@ -4,6 +4,7 @@ import javafx.css.PseudoClass;
 import javafx.scene.control.Label;
 import javafx.scene.control.Tooltip;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.PlainText;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
@@ -38,8 +39,8 @@ public final class AvailabilityBadge extends Label {
                     case DRAINING -> Feather.LOG_OUT;
                     case DRAINED -> Feather.CHECK_CIRCLE;
                 });
-        tooltip.setText(availability.describe());
-        setAccessibleText(availability.describe());
+        tooltip.setText(PlainText.of(availability.describe()));
+        setAccessibleText(PlainText.of(availability.describe()));
         pseudoClassStateChanged(DRAINING, availability.state() == NodeAvailability.State.DRAINING);
         pseudoClassStateChanged(DRAINED, availability.state() == NodeAvailability.State.DRAINED);
     }

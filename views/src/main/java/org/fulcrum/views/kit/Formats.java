@@ -6,6 +6,7 @@ import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Residency;
 
 /** Formats numbers as text, always with their unit. The decimal separator is always a point. */
@@ -144,7 +145,7 @@ public final class Formats {
 
     /** Shortens a command line to at most {@code limit} characters, and removes the directory of the program. */
     public static String shortCommand(String command, int limit) {
-        String line = command.strip();
+        String line = PlainText.of(command.strip());
         int end = line.indexOf(' ');
         String program = end < 0 ? line : line.substring(0, end);
         String name = program.substring(program.lastIndexOf('/') + 1);
@@ -194,7 +195,9 @@ public final class Formats {
 
     /** Describes the result of a move, with the same units as the rest of the console. */
     public static String result(MoveResult result) {
-        return result instanceof MoveResult.Moved moved ? "moved: " + cost(moved.cost()) : result.describe();
+        return result instanceof MoveResult.Moved moved
+                ? "moved: " + cost(moved.cost())
+                : PlainText.of(result.describe());
     }
 
     private static String digits(double value) {

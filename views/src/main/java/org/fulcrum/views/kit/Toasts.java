@@ -9,6 +9,7 @@ import javafx.scene.control.Button;
 import javafx.scene.layout.Region;
 import javafx.scene.layout.VBox;
 import javafx.util.Duration;
+import org.fulcrum.runtime.api.PlainText;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
@@ -34,9 +35,9 @@ public final class Toasts extends VBox implements Notice.Board {
 
     @Override
     public void show(Notice notice) {
-        Notification toast = new Notification(notice.text(), new FontIcon(icon(notice.tone())));
+        Notification toast = new Notification(PlainText.of(notice.text()), new FontIcon(icon(notice.tone())));
         toast.getStyleClass().addAll(Styles.ELEVATED_1, "toast", toneClass(notice.tone()));
-        toast.setAccessibleText(notice.tone().name().toLowerCase(Locale.ROOT) + ": " + notice.text());
+        toast.setAccessibleText(notice.tone().name().toLowerCase(Locale.ROOT) + ": " + PlainText.of(notice.text()));
         toast.setOnClose(event -> getChildren().remove(toast));
         notice.action().ifPresent(action -> toast.getPrimaryActions().setAll(button(action, toast)));
         getChildren().addFirst(toast);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Formats;
 
 /** Texts about a node, for its card, its tooltip and screen readers. */
@@ -40,7 +41,7 @@ final class NodeText {
         lines.add("takes processes: "
                 + (node.availability().isOpen()
                         ? "yes"
-                        : "no, " + node.availability().describe()));
+                        : "no, " + PlainText.of(node.availability().describe())));
         lines.add("processors: " + processors(node) + " (1.00 is the reference core)");
         lines.add(String.format(
                 Locale.ROOT, "load: %.2f runnable threads, %.2f CPUs wanted", node.load(), node.demand()));
@@ -66,7 +67,7 @@ final class NodeText {
         return "node %s, %s, load %s, memory %s, memory pressure %s, %s, %s"
                 .formatted(
                         node.name(),
-                        node.availability().describe(),
+                        PlainText.of(node.availability().describe()),
                         Formats.loadPerCpu(node),
                         memory(node),
                         Formats.percent(node.memoryPressurePercent()),

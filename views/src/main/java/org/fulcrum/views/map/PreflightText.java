@@ -1,6 +1,7 @@
 package org.fulcrum.views.map;
 
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.views.kit.Formats;
@@ -39,7 +40,10 @@ final class PreflightText {
     static String summary(Preflight preflight, String node) {
         String estimate = estimate(preflight);
         String reasons = preflight instanceof Preflight.Answered answered
-                ? answered.verdict().reasons().stream().map(Reason::text).collect(Collectors.joining("; "))
+                ? answered.verdict().reasons().stream()
+                        .map(Reason::text)
+                        .map(PlainText::of)
+                        .collect(Collectors.joining("; "))
                 : "";
         return headline(preflight, node)
                 + (estimate.isEmpty() ? "" : ": " + estimate)

@@ -3,6 +3,7 @@ package org.fulcrum.views.map;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.MoveProgress;
@@ -78,7 +79,7 @@ final class ProcessText {
     }
 
     private static void line(StringBuilder text, String name, String value) {
-        text.append(name).append(": ").append(value).append('\n');
+        text.append(name).append(": ").append(PlainText.of(value)).append('\n');
     }
 
     /** Returns one sentence for screen readers. */

@@ -5,6 +5,7 @@ import javafx.css.PseudoClass;
 import javafx.scene.Node;
 import javafx.scene.control.Label;
 import javafx.scene.layout.VBox;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Formats;
@@ -61,7 +62,7 @@ public final class VerdictPanel extends VBox {
     }
 
     private static Label reason(Reason reason) {
-        Label label = line("reason", reason.text());
+        Label label = line("reason", PlainText.of(reason.text()));
         label.setGraphic(new FontIcon(
                 switch (reason.severity()) {
                     case BLOCKER -> Feather.SLASH;

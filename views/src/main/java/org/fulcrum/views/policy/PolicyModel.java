@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +114,9 @@ public final class PolicyModel {
                         + " defaults."
                 : "Last changed by %s at %s (version %d)."
                         .formatted(
-                                current.changedBy(), TIME.format(current.since().atZone(zone)), current.version());
+                                PlainText.of(current.changedBy()),
+                                TIME.format(current.since().atZone(zone)),
+                                current.version());
     }
 
     /** Returns the policy parameters that were set individually, without automation and aggressiveness. */

@@ -29,6 +29,11 @@ class FormatsTest {
     }
 
     @Test
+    void commandIsShownAsOneLineOfText() {
+        assertEquals("job a\\nb\\u202e", Formats.shortCommand("/bin/job a\nb" + (char) 0x202e, 40));
+    }
+
+    @Test
     void aPartialAmountHasTheUnitOfTheTotal() {
         assertEquals("4.00 of 16.0 GiB", Formats.bytesOf(4L << 30, 16L << 30));
         assertEquals("0.50 of 2.00 GiB", Formats.bytesOf(512L << 20, 2L << 30));

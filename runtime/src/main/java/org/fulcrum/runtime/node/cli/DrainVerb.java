@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -148,7 +149,8 @@ final class DrainVerb extends StandingVerb {
     /** Returns how many programs are left, and one line for each program that could not leave so far. */
     private String remaining(JsonObject standing) {
         StringBuilder text = new StringBuilder("programs left on " + node() + ": " + Tables.text(standing, "left"));
-        standing.getAsJsonArray("stuck").forEach(program -> text.append("\n  ").append(program.getAsString()));
+        standing.getAsJsonArray("stuck")
+                .forEach(program -> text.append("\n  ").append(PlainText.of(program.getAsString())));
         return text.toString();
     }
 

@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -56,7 +57,7 @@ final class PolicyVerb extends Verb {
         for (Map.Entry<String, JsonElement> set :
                 policy.getAsJsonObject("settings").entrySet()) {
             if (!policy.has(set.getKey())) {
-                out().println(set.getKey() + " " + set.getValue().getAsString());
+                out().println(PlainText.of(set.getKey() + " " + set.getValue().getAsString()));
             }
         }
         long version = Tables.longValue(policy, "version");

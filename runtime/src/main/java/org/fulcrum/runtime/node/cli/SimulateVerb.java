@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.PolicyText;
 import org.fulcrum.runtime.platform.TextFile;
@@ -312,11 +313,11 @@ final class SimulateVerb implements Callable<Integer> {
             all.addProperty("scenario", scenario);
             all.addProperty("seed", seed);
             all.add(name, json);
-            out.println(new GsonBuilder()
+            out.println(PlainText.ofJson(new GsonBuilder()
                     .setPrettyPrinting()
                     .disableHtmlEscaping()
                     .create()
-                    .toJson(all));
+                    .toJson(all)));
         } else {
             text.forEach(out::println);
         }

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.cli;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.fulcrum.runtime.api.PlainText;
 
 /** A text table with headings. Columns of numbers are aligned to the right. Does no I/O. */
 final class Table {
@@ -24,7 +25,7 @@ final class Table {
         if (cells.length != right.length) {
             throw new IllegalArgumentException(Arrays.toString(cells));
         }
-        rows.add(cells);
+        rows.add(Arrays.stream(cells).map(PlainText::of).toArray(String[]::new));
     }
 
     /** Returns the lines of the table, without line breaks. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.fulcrum.runtime.api.PlainText;
 
 /** Formats the nodes, processes and moves in a snapshot's JSON as tables for people. All methods are pure functions. */
 final class Tables {
@@ -69,7 +70,9 @@ final class Tables {
     private static Optional<String> lacks(JsonObject node) {
         List<String> words = new ArrayList<>();
         if (!text(node, "role").equals("observer")) {
-            node.getAsJsonObject("cpu").getAsJsonArray("lacks").forEach(word -> words.add(word.getAsString()));
+            node.getAsJsonObject("cpu")
+                    .getAsJsonArray("lacks")
+                    .forEach(word -> words.add(PlainText.of(word.getAsString())));
         }
         return words.isEmpty()
                 ? Optional.empty()
@@ -167,7 +170,7 @@ final class Tables {
                             text(r, "to"),
                             Amount.bytes(longValue(r, "bytes")),
                             text(r, "cause")));
-            r.getAsJsonArray("reasons").forEach(reason -> lines.add("    " + reason.getAsString()));
+            r.getAsJsonArray("reasons").forEach(reason -> lines.add("    " + PlainText.of(reason.getAsString())));
         }
         for (JsonElement element : moved) {
             JsonObject a = element.getAsJsonObject();
@@ -229,7 +232,7 @@ final class Tables {
     }
 
     static String text(JsonObject object, String name) {
-        return object.get(name).getAsString();
+        return PlainText.of(object.get(name).getAsString());
     }
 
     static long longValue(JsonObject object, String name) {

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.fulcrum.runtime.node.socket.NoNodeException;
 import org.jspecify.annotations.Nullable;
@@ -71,12 +72,12 @@ abstract class Verb implements Callable<Integer> {
     }
 
     final void print(JsonElement element) {
-        out().println(new GsonBuilder()
+        out().println(PlainText.ofJson(new GsonBuilder()
                 .setPrettyPrinting()
                 .serializeNulls()
                 .disableHtmlEscaping()
                 .create()
-                .toJson(element));
+                .toJson(element)));
         out().flush();
     }
 
@@ -112,7 +113,7 @@ abstract class Verb implements Callable<Integer> {
         boolean usage = answer.has("code") && answer.get("code").getAsString().equals("bad-request");
         return fail(
                 usage ? ExitStatus.USAGE : ExitStatus.REFUSED,
-                answer.get("message").getAsString());
+                PlainText.of(answer.get("message").getAsString()));
     }
 
     static JsonObject request(String verb) {

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
@@ -275,7 +276,7 @@ final class SelfService {
         json.addProperty("outcome", outcome);
         json.addProperty("process", process.toString());
         json.addProperty("node", node);
-        json.addProperty("text", shortened(text));
+        json.addProperty("text", shortened(PlainText.of(text)));
         return json;
     }
 
