@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.linux.Niceness;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.measure.CgroupDirectories;
 import org.junit.jupiter.api.AfterAll;
@@ -36,7 +38,7 @@ class IsolationTest {
 
     /** Answers each line with its value as a Python expression. */
     private static final String PROGRAM = """
-            import mmap, os, sys
+            import mmap, os, socket, sys
             kept = []
             def grow(mib):
                 kept.extend(b"x" * (1 << 20) for _ in range(mib))
@@ -188,6 +190,49 @@ class IsolationTest {
                     TIMEOUT,
                     () -> lab.exec("n2", "grep", line, log).status() == 0,
                     () -> line);
+        }
+    }
+
+    @Test
+    void guestOfAnotherSiteGetsNoRaisedPriority() throws IOException {
+        try (Program program = new Program("nice -n -30 ", PYTHON)) {
+            assertEquals("True", program.evaluate("os.nice(0) < 0"));
+            int body = Integer.parseInt(String.valueOf(program.moveTo("n3").getFileName()));
+            assertEquals(0, Niceness.of(body));
+            program.evaluate("os.setpriority(os.PRIO_PROCESS, 0, -7)");
+            assertEquals(0, Niceness.of(body));
+        }
+    }
+
+    @Test
+    void receiverOnUnixSocketSeesTheProgramsUser() throws IOException {
+        try (Program program = new Program(AS_USER, PYTHON)) {
+            program.evaluate(
+                    "kept.extend(socket.socketpair()), kept[1].setsockopt(socket.SOL_SOCKET, socket.SO_PASSCRED, 1)");
+            program.moveTo("n2");
+            program.evaluate("os.write(kept[0].fileno(), b'x')");
+            assertEquals("1234", program.evaluate("int.from_bytes(kept[1].recvmsg(1, 64)[1][0][2][4:8], 'little')"));
+        }
+    }
+
+    @Test
+    void drainSendsPrivilegedGuestHomeAndShowsItsReasonAsText() throws IOException {
+        lab.exec("n1", "install", "-m", "2755", "-g", "1235", PYTHON, "/tmp/python3")
+                .requireSuccess();
+        try (Program program = new Program(AS_USER, "/tmp/python3")) {
+            program.moveTo("n2");
+            String shown = lab.fulcrum("n2", "drain", "n2", "--wait", "--reason", "a\033[2J<b>")
+                            .requireSuccess()
+                    + lab.fulcrum("n2", "top", "--once").requireSuccess();
+            assertTrue(shown.contains("[2J<b>") && !shown.contains("\033"), shown);
+            Waits.until("the program is at home", TIMEOUT, () -> program.node().equals("n1"), program::node);
+            lab.fulcrum("n2", "undrain", "n2").requireSuccess();
+            lab.fulcrum("n1", "drain", "n1").requireSuccess();
+            Supplier<String> nodes = () -> lab.json("n1", "nodes").toString();
+            Waits.until(
+                    "the program stays", TIMEOUT, () -> nodes.get().contains("more rights than its user"), nodes::get);
+        } finally {
+            List.of("n1", "n2").forEach(node -> lab.fulcrum(node, "undrain", node));
         }
     }
 

@@ -66,6 +66,11 @@ final class BodyConstruction {
         return b == null ? 0 : b.localPid();
     }
 
+    /** Returns whether the home node belongs to another site. */
+    boolean isOfOtherSite() {
+        return !host.mailboxes().users().isLocal(admitted.site());
+    }
+
     /** Returns the epoch of the body. */
     long epoch() {
         return epoch;

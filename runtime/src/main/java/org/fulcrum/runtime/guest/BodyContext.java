@@ -10,6 +10,7 @@ import org.fulcrum.runtime.linux.Notifications;
  * Objects that all parts of a running body share.
  *
  * @param key process to which the body belongs
+ * @param ofOtherSite whether the home node belongs to another site
  * @param body the body's process on this node
  * @param threads tids of the body's threads
  * @param home connection to the home node
@@ -21,6 +22,7 @@ import org.fulcrum.runtime.linux.Notifications;
  */
 record BodyContext(
         ProcessKey key,
+        boolean ofOtherSite,
         Body body,
         ThreadIds threads,
         HomeLine home,

@@ -9,6 +9,7 @@ import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Notifications;
 import org.fulcrum.runtime.linux.ResourceLimits;
+import org.fulcrum.runtime.linux.Scheduling;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
@@ -147,6 +148,7 @@ public final class GuestBody {
                         .forEach(t -> threads.add(t, b.process().hostTid(t))));
         BodyContext context = new BodyContext(
                 key(),
+                construction.isOfOtherSite(),
                 b,
                 threads,
                 home,
@@ -171,6 +173,9 @@ public final class GuestBody {
     private void startBody(CommandQueue.HomeCommand command, List<Long> limits) throws IOException {
         Session s = session();
         ResourceLimits.apply(localPid(), limits, s.usage().clockOffsetNanos());
+        if (s.context().ofOtherSite()) {
+            Scheduling.limitToOrdinary(localPid());
+        }
         // Runs on the tracer thread, so that RUNNING is sent before any frame about the threads, such as NEED_MIRROR.
         body().tracer().call(() -> {
             body().shortenWaits();

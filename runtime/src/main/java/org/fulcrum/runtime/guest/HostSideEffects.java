@@ -15,6 +15,7 @@ final class HostSideEffects {
     private static final int LIMIT_BYTES = 16;
 
     private final int bodyPid;
+    private final int minNice;
     private final BodyUsage usage;
     private final GuestTimers timers;
     private final RemoteMemory memory = new RemoteMemory();
@@ -24,11 +25,13 @@ final class HostSideEffects {
      * Creates the repetition of calls for one body.
      *
      * @param bodyPid pid of the body on this node
+     * @param ofOtherSite whether the guest belongs to another site, and so may not have a raised priority
      * @param usage resource usage of the program
      * @param timers timers that run on this node
      */
-    HostSideEffects(int bodyPid, BodyUsage usage, GuestTimers timers) {
+    HostSideEffects(int bodyPid, boolean ofOtherSite, BodyUsage usage, GuestTimers timers) {
         this.bodyPid = bodyPid;
+        minNice = ofOtherSite ? 0 : Integer.MIN_VALUE;
         this.usage = usage;
         this.timers = timers;
     }
@@ -49,7 +52,11 @@ final class HostSideEffects {
         long[] arguments = call.arguments();
         switch (call.rule().nr()) {
             case Nr.SETPRIORITY ->
-                Kernel.call(Nr.SETPRIORITY, arguments[0], target == homePid ? bodyPid : call.hostTid(), arguments[2]);
+                Kernel.call(
+                        Nr.SETPRIORITY,
+                        arguments[0],
+                        target == homePid ? bodyPid : call.hostTid(),
+                        Math.max(minNice, (int) arguments[2]));
             case Nr.SETRLIMIT -> limit(arguments[0], arguments[1]);
             case Nr.PRLIMIT64 -> limit(arguments[1], arguments[2]);
             case Nr.TIMER_DELETE -> {

@@ -59,7 +59,7 @@ final class Results {
         notifications = context.notifications();
         pendingCalls = context.pendingCalls();
         figureAnswers = new FigureAnswers(context, bodyUsage, signals);
-        hostSideEffects = new HostSideEffects(bodyPid, bodyUsage, timers);
+        hostSideEffects = new HostSideEffects(bodyPid, context.ofOtherSite(), bodyUsage, timers);
         remainingTimeout = new RemainingTimeout(bodyPid);
         pollAnswers = new PollAnswers(bodyPid, memory);
     }

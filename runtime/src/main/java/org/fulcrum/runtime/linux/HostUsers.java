@@ -35,14 +35,14 @@ public final class HostUsers {
         this.localSite = localSite;
     }
 
-    /** Returns whether a user belongs to the local site. */
-    public boolean isLocal(SiteUser user) {
-        return user.site().equals(localSite);
+    /** Returns whether a site is the local site. */
+    public boolean isLocal(String site) {
+        return site.equals(localSite);
     }
 
     /** Returns the user that runs the body of a guest. Neither its user nor its group is root. */
     public HostUser forBody(SiteUser user) {
-        if (isLocal(user) && user.uid() != 0) {
+        if (isLocal(user.site()) && user.uid() != 0) {
             return new HostUser(user.uid(), user.gid() == 0 ? NOBODY.gid() : user.gid());
         }
         return HAS_ALL_IDS ? reserve(user) : NOBODY;
@@ -50,7 +50,7 @@ public final class HostUsers {
 
     /** Returns the user with whose rights files are compared and mapped. Users of other sites get only public files. */
     public HostUser forFiles(SiteUser user) {
-        if (isLocal(user)) {
+        if (isLocal(user.site())) {
             return new HostUser(user.uid(), user.gid());
         }
         return HAS_ALL_IDS ? new HostUser(FIRST_ID, FIRST_ID) : NOBODY;
@@ -58,12 +58,12 @@ public final class HostUsers {
 
     /** Returns the user that owns the mailbox of a guest. Its id is the name of the mailbox's directory. */
     public HostUser forMail(SiteUser user) {
-        return isLocal(user) ? new HostUser(user.uid(), user.gid()) : reserve(user);
+        return isLocal(user.site()) ? new HostUser(user.uid(), user.gid()) : reserve(user);
     }
 
     /** Returns the user id that {@link #forMail} gives to an account; empty if the account can have no mailbox here. */
     public synchronized Optional<Integer> findMailUid(Account account) {
-        return account.site().equals(localSite)
+        return isLocal(account.site())
                 ? Optional.of(account.uid()).filter(uid -> !accounts.containsKey(uid))
                 : Optional.ofNullable(ids.get(account));
     }

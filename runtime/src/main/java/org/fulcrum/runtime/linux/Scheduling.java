@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.ThreadScheduling;
 
@@ -12,8 +13,13 @@ import org.fulcrum.runtime.platform.ThreadScheduling;
  * Reads and sets the scheduling of threads: policy, processors and timer slack. The threads need not be stopped.
  * Thread-safe.
  */
-final class Scheduling {
+public final class Scheduling {
     private static final int ATTRIBUTES_BYTES = 56;
+    private static final int POLICY = 4;
+
+    /** SCHED_FIFO, SCHED_RR and SCHED_DEADLINE. */
+    private static final Set<Integer> REAL_TIME_POLICIES = Set.of(1, 2, 6);
+
     private static final int NICE = 16;
 
     /** Size of a processor mask, in bytes. It covers 8192 processors, the maximum of Linux on x86-64. */
@@ -59,6 +65,19 @@ final class Scheduling {
         }
         if (manners.timerSlackNanos() > 0) {
             setSlack(tid, manners.timerSlackNanos());
+        }
+    }
+
+    /** Takes real-time policies and negative nice values away from all threads of a process. */
+    public static void limitToOrdinary(int pid) {
+        NativeMemory attributes = new NativeMemory(ATTRIBUTES_BYTES);
+        for (int tid : ProcFs.threads(pid)) {
+            if (Kernel.call(Nr.SCHED_GETATTR, tid, attributes.address(), ATTRIBUTES_BYTES, 0) == 0
+                    && REAL_TIME_POLICIES.contains(attributes.getInt(POLICY))) {
+                attributes.clear(0, ATTRIBUTES_BYTES);
+                Kernel.call(Nr.SCHED_SETATTR, tid, attributes.address(), 0);
+            }
+            Niceness.set(tid, Math.max(0, Niceness.of(tid)));
         }
     }
 

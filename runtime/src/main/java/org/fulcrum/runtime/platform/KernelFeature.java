@@ -14,7 +14,7 @@ public enum KernelFeature {
      * id.
      */
     NAMESPACES(
-            "namespaces", "5.6", Need.REQUIRED, "needed to give guests the process ids and clocks of their home node"),
+            "namespaces", "5.9", Need.REQUIRED, "needed to give guests the process ids and clocks of their home node"),
     /**
      * The flag SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV: after a notification was read, only fatal signals interrupt the
      * call.

@@ -13,7 +13,10 @@ import org.fulcrum.postal.mailbox.Fault;
 import org.fulcrum.postal.ring.Kind;
 import org.fulcrum.postal.ring.RingConsumer;
 import org.fulcrum.postal.ring.RingProducer;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.linux.HostUser;
+import org.fulcrum.runtime.platform.SiteUser;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -68,6 +71,24 @@ class PostOfficeTest {
             ring.consume();
             return number;
         });
+    }
+
+    @Test
+    void sameUserIdOfAnotherSiteFindsNoMailbox() throws IOException {
+        MailNodes.Node node = node("b");
+        MailFixture.createFile(node.file(RECEIVER), RECEIVER);
+        HostUser guest = node.mailboxes.users().forMail(new SiteUser("partner", USER, USER));
+        assertEquals(
+                MailboxLocation.Code.HERE,
+                node.ask("b", new MailboxQuery(SENDER, RECEIVER, "a", USER)).code());
+        assertEquals(
+                MailboxLocation.Code.UNKNOWN,
+                node.ask("b", new MailboxQuery(SENDER, RECEIVER, "partner", USER))
+                        .code());
+        MailPaths paths = node.mailboxes.mailPaths(new ProcessKey("p1", 10), USER, guest);
+        assertEquals(
+                -Errno.ENOENT,
+                paths.file(node.file(RECEIVER).toString()).orElseThrow().open(0));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -396,6 +397,26 @@ class SteeringTest {
             assertEquals(1, orders.size(), "the process moves when no further children are seen");
         } finally {
             shell.destroyForcibly();
+        }
+    }
+
+    @Test
+    void filesAreComparedWithAnotherSiteOnlyIfTheProcessMayMoveThere() {
+        setIdleReports("n2");
+        setReport(Reports.node("n3").site("b").build());
+        ScriptedEngine engine = new ScriptedEngine("n1", 0, new AllWelcome());
+        engine.missingFileBytes.putAll(Map.of("n2", 2 * GIB, "n3", GIB));
+        for (boolean otherSites : new boolean[] {false, true}) {
+            ProcessTerms terms = new ProcessTerms(ProcessTerms.Kind.NORMAL, true, otherSites);
+            new FileSurvey(inputs(), engine)
+                    .update(crowdedWith(Reports.home("n1", 11)
+                            .demand(1)
+                            .aliveMillis(1_000)
+                            .terms(terms)
+                            .build()));
+            Await.until(
+                    "the files are compared",
+                    () -> estimates.missingFileBytes(new ProcessKey("n1", 11)) == (otherSites ? GIB : 2 * GIB));
         }
     }
 
