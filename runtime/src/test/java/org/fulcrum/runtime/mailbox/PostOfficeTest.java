@@ -17,6 +17,7 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.HostUser;
 import org.fulcrum.runtime.platform.SiteUser;
+import org.fulcrum.runtime.security.Identity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -77,13 +78,15 @@ class PostOfficeTest {
     void sameUserIdOfAnotherSiteFindsNoMailbox() throws IOException {
         MailNodes.Node node = node("b");
         MailFixture.createFile(node.file(RECEIVER), RECEIVER);
+        Identity asker = Identity.node("a", "a");
         HostUser guest = node.mailboxes.users().forMail(new SiteUser("partner", USER, USER));
         assertEquals(
                 MailboxLocation.Code.HERE,
-                node.ask("b", new MailboxQuery(SENDER, RECEIVER, "a", USER)).code());
+                node.ask("b", new MailboxQuery(SENDER, RECEIVER, "a", USER, asker))
+                        .code());
         assertEquals(
                 MailboxLocation.Code.UNKNOWN,
-                node.ask("b", new MailboxQuery(SENDER, RECEIVER, "partner", USER))
+                node.ask("b", new MailboxQuery(SENDER, RECEIVER, "partner", USER, asker))
                         .code());
         MailPaths paths = node.mailboxes.mailPaths(new ProcessKey("p1", 10), USER, guest);
         assertEquals(

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
@@ -86,7 +87,7 @@ public final class AuditLog {
         event.addProperty("result", outcome.result());
         event.addProperty("code", shortened(outcome.code()));
         event.addProperty("message", shortened(outcome.message()));
-        String line = event.toString();
+        String line = PlainText.ofJson(event.toString());
         LOG.info("{}", line);
         try {
             append(line);
@@ -124,7 +125,7 @@ public final class AuditLog {
      * events. Other callers see their own requests and those for their programs.
      */
     public List<JsonObject> latest(int count, Caller reader) throws IOException {
-        String name = new JsonPrimitive(reader.name()).toString();
+        String name = PlainText.ofJson(new JsonPrimitive(reader.name()).toString());
         Deque<String> lines = new ArrayDeque<>();
         for (Path part : Stream.of(fileOfAge(1), file).filter(Files::exists).toList()) {
             try (BufferedReader in =
