@@ -1,7 +1,16 @@
 package org.fulcrum.chaos;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.fulcrum.lab.Waits;
+import org.fulcrum.runtime.security.ClusterKey;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,8 +53,49 @@ class ChaosTest {
     }
 
     @Test
-    void movedProgramsHaveCorrectResults() throws InterruptedException {
-        moveProgramsAndCheckResults(MOVES, false);
+    void movedProgramsHaveCorrectResultsWhileTheKeyIsRotated() throws Exception {
+        String before = ClusterKey.read(keyFile("n1")).exportAuthorities();
+        AtomicBoolean moving = new AtomicBoolean(true);
+        FutureTask<String> rotations = new FutureTask<>(() -> {
+            do {
+                for (int step = 1; step <= 3; step++) {
+                    rotate(step);
+                }
+            } while (moving.get());
+            return ClusterKey.read(keyFile("n3")).exportAuthorities();
+        });
+        Thread.ofPlatform().start(rotations);
+        try {
+            moveProgramsAndCheckResults(MOVES, false);
+        } finally {
+            moving.set(false);
+        }
+        assertFalse(rotations.get().contains(before));
+    }
+
+    /** Takes one step of a rotation, and copies the key to one node after the other. */
+    private void rotate(int step) throws IOException {
+        String[] rotate = {"key", "rotate", "--key", keyFile("n1").toString()};
+        assertTrue(lab.lab().fulcrum("n1", rotate).requireSuccess().startsWith("step " + step));
+        assertTrue(lab.lab().fulcrum("n1", rotate).errors().contains("n2, n3; copy"), "the next step must wait");
+        ClusterKey key = ClusterKey.read(keyFile("n1"));
+        for (String node : Chaos.NODES) {
+            if (!node.equals("n1")) {
+                Files.write(keyFile(node), Files.readAllBytes(keyFile("n1")));
+            }
+            Waits.until(
+                    node + " has loaded the key",
+                    Duration.ofSeconds(60),
+                    () -> lab.lab()
+                            .fulcrum("n1", "key", "status")
+                            .text()
+                            .lines()
+                            .anyMatch(line -> line.startsWith(node) && line.endsWith(key.fingerprint())));
+        }
+    }
+
+    private Path keyFile(String node) {
+        return lab.lab().stateDirectory().resolve(node).resolve("cluster.key");
     }
 
     @Test

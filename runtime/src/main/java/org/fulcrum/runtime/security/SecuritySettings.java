@@ -52,8 +52,12 @@ public record SecuritySettings(
         if (source.isPresent()) {
             return Credentials.read(source.get(), self, Optional.of(sitesDirectory));
         }
+        return withoutKey(self, bindAddress, Path.of(System.getProperty("user.home")));
+    }
+
+    static Credentials withoutKey(Identity self, String bindAddress, Path home) throws IOException {
         if (InetAddress.getByName(bindAddress).isLoopbackAddress()) {
-            return Credentials.of(loopbackKey(), self);
+            return Credentials.of(loopbackKey(home), self);
         }
         throw new IOException(
                 self.isNode()
@@ -69,8 +73,8 @@ public record SecuritySettings(
      * Returns the key that this user's members on loopback share, because other local users can reach loopback, too. If
      * the user has no writable home directory, the key exists only in memory.
      */
-    private static ClusterKey loopbackKey() throws IOException {
-        Path file = Path.of(System.getProperty("user.home"), ".local/state/fulcrum/loopback.key");
+    private static ClusterKey loopbackKey(Path home) throws IOException {
+        Path file = home.resolve(".local/state/fulcrum/loopback.key");
         if (!file.isAbsolute()) {
             return ClusterKey.create();
         }

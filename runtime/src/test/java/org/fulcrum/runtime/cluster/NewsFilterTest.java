@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
+import org.fulcrum.runtime.node.membership.ObserverReport;
 import org.jgroups.Address;
 import org.jgroups.protocols.relay.SiteUUID;
 import org.jgroups.util.UUID;
@@ -87,5 +88,25 @@ class NewsFilterTest {
         assertTrue(withoutRelay.canReach(withoutRelay.address(new UUID(7, 7), "n1", "a")));
         assertFalse(withoutRelay.canReach(withoutRelay.address(new UUID(7, 7), "n3", "b")));
         assertTrue(directory.canReach(directory.address(new UUID(7, 7), "n3", "b")));
+    }
+
+    @Test
+    void consoleMayReportOnlyItselfAsAnObserver() {
+        Address console = new SiteUUID(ConsoleAddress.create(), "desk", "a");
+        directory.storeSender(Reports.node("n2").build(), new SiteUUID(new UUID(3, 4), "n2", "a"));
+        assertTrue(filter.accepts(console, new ObserverReport("desk", "a", 1).report(1)));
+        assertFalse(filter.accepts(console, new ObserverReport("n2", "a", 1).report(1)));
+        assertFalse(filter.accepts(console, Reports.node("desk").site("a").build()));
+        assertEquals(List.of(), acceptedNames(console, entry("n7", "a")));
+        assertFalse(filter.acceptsFarewell(console, "n2"));
+        assertFalse(filter.isLocalNode(console));
+    }
+
+    @Test
+    void otherSiteCannotSpeakForAThirdSite() {
+        directory.storeSender(Reports.node("n9").build(), new SiteUUID(new UUID(3, 4), "n9", "c"));
+        assertEquals(List.of(), acceptedNames(GATEWAY_OF_B, entry("n9", "b")));
+        assertFalse(filter.acceptsFarewell(GATEWAY_OF_B, "n9"));
+        assertFalse(filter.isLocalNode(GATEWAY_OF_B));
     }
 }

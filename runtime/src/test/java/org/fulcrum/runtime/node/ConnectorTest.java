@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -130,6 +131,21 @@ class ConnectorTest {
             Connector connector = Connector.find();
             OperatorException refused = assertThrows(OperatorException.class, () -> connector.connect(unreachable));
             assertEquals("no-seed", refused.code());
+        }
+    }
+
+    @Test
+    void consoleAndNodesWorkWithSecurityOff() throws Exception {
+        try (SmallCluster cluster = new SmallCluster(directory)
+                        .withoutSecurity()
+                        .start("n1")
+                        .start("n2");
+                Connection console =
+                        Connector.find().connect(cluster.consoleSettings().withKey(new ConsoleKey.None()))) {
+            cluster.awaitAllSeeEachOther("n1", "n2");
+            assertEquals(0, cluster.verb("n1", "cordon", "n2").status());
+            assertEquals(
+                    2, console.changePolicy(Map.of("aggressiveness", "2")).get().aggressiveness());
         }
     }
 }

@@ -6,13 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
+import org.fulcrum.runtime.api.Connection;
+import org.fulcrum.runtime.api.ConnectionSettings;
+import org.fulcrum.runtime.api.Connector;
 import org.fulcrum.runtime.cluster.Seed;
 import org.jgroups.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections to the group's TCP port from programs that are not members. */
 class GroupPortTest {
@@ -58,9 +67,11 @@ class GroupPortTest {
         data.write(noise);
     }
 
-    @Test
-    void invalidDataDisturbsNeitherCurrentNorNewMembers() throws Exception {
-        try (SmallCluster cluster = new SmallCluster(directory).start("n1").start("n2")) {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void invalidDataDisturbsNeitherCurrentNorNewMembers(boolean secure) throws Exception {
+        try (SmallCluster cluster = new SmallCluster(directory)) {
+            (secure ? cluster : cluster.withoutSecurity()).start("n1").start("n2");
             cluster.awaitAllSeeEachOther("n1", "n2");
             for (int kind = 0; kind < CONNECTIONS; kind++) {
                 send(cluster.firstSeed(), kind);
@@ -70,6 +81,30 @@ class GroupPortTest {
             cluster.verb("n1", "adopt", "100");
             SmallCluster.Said result = cluster.verb("n1", "explain", "100", "n3");
             assertEquals(0, result.status(), result::err);
+        }
+    }
+
+    @Test
+    void silentConnectionsAndAFrozenSeedDoNotStopAMember() throws Exception {
+        List<Socket> silent = new ArrayList<>();
+        try (SmallCluster cluster = new SmallCluster(directory).start("n1");
+                ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            while (silent.size() < 200) {
+                silent.add(new Socket(
+                        cluster.firstSeed().host(), cluster.firstSeed().port()));
+            }
+            List<String> seeds = List.of(
+                    "127.0.0.1[" + frozen.getLocalPort() + "]",
+                    cluster.firstSeed().toString());
+            try (Connection console = Connector.find()
+                    .connect(ConnectionSettings.of("console", "test", seeds)
+                            .withKey(cluster.consoleSettings().key()))) {
+                assertTrue(console.snapshot().node("n1").isPresent());
+            }
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
+            }
         }
     }
 }

@@ -27,6 +27,7 @@ import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.KeySource;
+import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
 import org.fulcrum.runtime.wire.StreamServer;
 import picocli.CommandLine;
@@ -43,6 +44,7 @@ public final class SmallCluster implements AutoCloseable {
     private final List<Seed> seeds = new ArrayList<>();
     private final int uid;
     private final Optional<RelaySettings> gateway;
+    private boolean secure = true;
     private Optional<Path> recordDirectory = Optional.empty();
 
     /** The exit status of a verb, and what the verb printed. */
@@ -78,6 +80,12 @@ public final class SmallCluster implements AutoCloseable {
         return this;
     }
 
+    /** Gives the nodes that start after this call {@code security=off}. */
+    SmallCluster withoutSecurity() {
+        secure = false;
+        return this;
+    }
+
     public SmallCluster start(String name) throws IOException {
         NodeConfig config = new NodeConfig(
                 name,
@@ -100,7 +108,12 @@ public final class SmallCluster implements AutoCloseable {
                 NodeConfig.StopRules.DEFAULT,
                 recordDirectory,
                 JobRules.DEFAULT,
-                SecuritySettings.DEFAULT.withKeys(new KeySource.KeyFile(keyFile())));
+                new SecuritySettings(
+                        Optional.of(secure ? new KeySource.KeyFile(keyFile()) : new KeySource.None()),
+                        directory.resolve("sites"),
+                        false,
+                        Map.of(Role.ADMIN, List.of(System.getProperty("user.name"))),
+                        Optional.empty()));
         Node node = Node.start(config, config.credentials(), (c, credentials, peers) -> {
             ScriptedEngine engine = new ScriptedEngine(name, uid, peers);
             engines.put(name, engine);

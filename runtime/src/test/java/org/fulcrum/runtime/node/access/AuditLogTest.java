@@ -1,0 +1,75 @@
+package org.fulcrum.runtime.node.access;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.security.Action;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.security.Role;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AuditLogTest {
+    private static final Caller ROOT = new Caller("root", Role.ADMIN, "n1", 0);
+    private static final Caller ANN = new Caller("ann", Role.OWNER, "n1", 1000);
+
+    private final Path file;
+    private final AuditLog log;
+
+    AuditLogTest(@TempDir Path directory) {
+        file = directory.resolve("audit.log");
+        log = new AuditLog(file, 2000);
+    }
+
+    private void add(Caller caller, String owner, String detail) {
+        log.add(
+                caller,
+                Identity.node("a", "n1"),
+                Operation.on(Action.MIGRATE, "n1", 7, detail),
+                Optional.of(owner),
+                AuditLog.Outcome.DONE);
+    }
+
+    private List<String> details(int count, Caller reader) throws IOException {
+        return log.latest(count, reader).stream()
+                .map(event -> event.get("detail").getAsString())
+                .toList();
+    }
+
+    @Test
+    void eventIsOneLineOfTextInAPrivateFile() throws IOException {
+        String detail = "a\nb\u001b[2J\u009b";
+        add(ANN, "ann", detail);
+        assertTrue(Files.readString(file).matches("[ -~]*\n"), Files.readString(file));
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        assertEquals(List.of(detail), details(5, ROOT));
+        assertTrue(log.latest(1, ROOT).getFirst().get("time").getAsString().matches(".*T.*[+-]\\d\\d:\\d\\d"));
+    }
+
+    @Test
+    void ownerSeesOnlyOwnRequestsAndPrograms() throws IOException {
+        add(ANN, "bob", "by ann");
+        add(ROOT, "ann", "for ann");
+        add(ROOT, "anna", ",\"caller\":\"ann\"");
+        assertEquals(List.of("by ann", "for ann"), details(5, ANN));
+    }
+
+    @Test
+    void fullFilesAreRotatedAndEightAreKept() throws IOException {
+        add(ROOT, "ann", "0");
+        for (int i = 1; i < 100; i++) {
+            add(ROOT, "ann", String.valueOf(i));
+            assertEquals(List.of(String.valueOf(i - 1), String.valueOf(i)), details(2, ROOT));
+        }
+        assertTrue(Files.exists(file.resolveSibling("audit.log.8")));
+        assertFalse(Files.exists(file.resolveSibling("audit.log.9")));
+    }
+}
