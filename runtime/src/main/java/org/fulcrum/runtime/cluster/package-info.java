@@ -7,11 +7,12 @@
  * processes, to at most 8 members. Both are sent unreliably and out of band, because the next message replaces them. A
  * member that needs more lists asks for them.
  *
- * <p>Questions: a question goes to one member, is sent reliably and has a number. The answer carries the same number.
+ * <p>Questions: a question goes to one node and has a number. It does not use the group, but a connection whose
+ * certificate identifies the caller ({@code NodeRequests}, {@code RequestServer}). The answer carries the same number.
  * An order to move a process gets two answers: "accepted" at once, and the result when the move has ended.
  *
- * <p>Threads: messages arrive on JGroups' threads and are decoded there. Reports are passed on directly on that thread,
- * so the code that receives them must not block. Each question is answered on its own virtual thread, at most 256 at a
+ * <p>Threads: news arrive on JGroups' threads and are decoded there. Reports are passed on directly on that thread, so
+ * the code that receives them must not block. Each question is answered on its own virtual thread, at most 256 at a
  * time.
  */
 @NullMarked

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "overdue  The process has exceeded its allocated time. Instead of being killed, it moves to slower nodes",
             "         when other processes need its node.",
             "",
-            "Requires the owner of the process or root. Only root may make a process urgent or end the class overdue.",
+            "Requires the owner or an operator. Only an admin may make a process urgent or end the class overdue.",
             "The class remains until the process ends, also on other nodes. Programs that the process starts later",
             "get the same class.",
             "",

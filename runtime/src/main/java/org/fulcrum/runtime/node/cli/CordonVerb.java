@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "The node's own processes may still come home. The node stores the order with your name and the reason",
-            "until `fulcrum undrain`, also during a reboot. Requires root.",
+            "until `fulcrum undrain`, also during a reboot.",
+            "Requires the role operator.",
             "",
             "Example:",
             "  fulcrum cordon n2 --reason 'fan is loud'"

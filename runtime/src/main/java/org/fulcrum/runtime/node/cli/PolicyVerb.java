@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "                 payback, residencyMillis and movesInFlight, which can also be set separately",
             "                 afterwards; see docs/balancing.md",
             "",
-            "Changes require root, and survive restarts.",
+            "Changes require the role admin, and survive restarts.",
             "",
             "Exit status: 0 done; 1 refused.",
             "",

@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
         description = "Makes a node accept processes again, and ends a drain.",
         footer = {
             "",
-            "Processes that have left do not return automatically. Requires root.",
+            "Processes that have left do not return automatically.",
+            "Requires the role operator.",
             "",
             "Example:",
             "  fulcrum undrain n2"
