@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -15,14 +19,20 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.crypto.LibCryptoProvider;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests frames over TLS. */
+/** Tests frames and pages over TLS. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TlsLayerTest {
     private static final Credentials NODE = Credentials.of(ClusterKey.create(), Identity.node("site", "n1"));
     private static final int TIMEOUT_MILLIS = 30_000;
@@ -114,6 +124,48 @@ class TlsLayerTest {
                 receive(client, send(server, 3));
             }
         }
+    }
+
+    @Test
+    void frameContainsBytesFromAPipe(@TempDir Path directory) throws Exception {
+        byte[] content = new byte[200_001];
+        new Random(1).nextBytes(content);
+        NativeMemory path = NativeMemory.ofString(
+                Files.write(directory.resolve("file"), content).toString());
+        int file = (int) Kernel.check(Kernel.call(Nr.OPEN, path.address(), 0), "open");
+        Future<byte[]> received = threads.submit(() -> {
+            server.receive();
+            return server.payload();
+        });
+        try (FilePipe pipe = new FilePipe()) {
+            client.send(1, 0, new NativeMemory(16), 0, pipe, (int) pipe.fill(file, content.length));
+        } finally {
+            Descriptors.close(file);
+        }
+        assertArrayEquals(Arrays.copyOf(content, 200_008), received.get());
+    }
+
+    @Test
+    void relayWakesTheProcessWhenPagesAreMissing() throws IOException {
+        NativeMemory pages = new NativeMemory(8192);
+        client.socket().write(pages.address(), 4096);
+        client.cut();
+        IOException failure = assertThrows(
+                IOException.class,
+                () -> PageRelay.run(server.socket(), false, 8192, end -> end.readFully(pages.address(), 8192)));
+        assertEquals("the stream ended after 4096 of 8192 bytes", failure.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void relayEndsTheStreamWhenTheProcessFails(boolean sending) {
+        IOException failure = assertThrows(
+                IOException.class,
+                () -> PageRelay.run(server.socket(), sending, 8192, end -> {
+                    throw new IOException("killed");
+                }));
+        assertEquals("killed", failure.getMessage());
+        assertThrows(EOFException.class, client::receive);
     }
 
     @Test
