@@ -175,23 +175,23 @@ final class FaultScene {
      * machine.
      */
     private List<Long> bodiesOn(String node) throws IOException {
-        Path network = network(LabNode.initPid(lab, node));
+        Path mounts = mountNamespace(LabNode.initPid(lab, node));
         List<Long> bodies = ProcessHandle.allProcesses()
                 .map(ProcessHandle::pid)
-                .filter(pid -> isBody(pid, network))
+                .filter(pid -> isBody(pid, mounts))
                 .toList();
         assertFalse(bodies.isEmpty(), "no body found on " + node);
         return bodies;
     }
 
-    private static Path network(long pid) throws IOException {
-        return Files.readSymbolicLink(Path.of("/proc/" + pid + "/ns/net"));
+    private static Path mountNamespace(long pid) throws IOException {
+        return Files.readSymbolicLink(Path.of("/proc/" + pid + "/ns/mnt"));
     }
 
-    private static boolean isBody(long pid, Path network) {
+    private static boolean isBody(long pid, Path mounts) {
         try {
             return Files.readString(Path.of("/proc/" + pid + "/comm")).equals("fulcrum-vessel\n")
-                    && network(pid).equals(network);
+                    && mountNamespace(pid).equals(mounts);
         } catch (IOException gone) {
             return false;
         }
