@@ -12,7 +12,8 @@ import org.jgroups.stack.ProtocolStack;
 
 /**
  * Creates JGroups channels with their protocol stack. The transport is TCP with {@link GroupTls}. A member is suspected
- * to have failed if its connection breaks or if it is silent for 8 s.
+ * to have failed if its connection breaks or if it is silent for 8 s. It then has 1 s for a new handshake and an
+ * answer.
  *
  * <p>The stack does not contain JGroups' flow control protocols UFC and MFC, because a channel with them loops forever
  * after a reconnect. The stack also does not contain FD_SOCK2, because this protocol for failure detection opens a
@@ -98,7 +99,7 @@ final class GroupStack {
               <TCPPING initial_hosts="%s" port_range="0" async_discovery="true" num_discovery_runs="3"/>
               <MERGE3 min_interval="4s" max_interval="10s"/>
               <FD_ALL3 timeout="8s" interval="2s"/>
-              <VERIFY_SUSPECT2 timeout="500ms"/>
+              <VERIFY_SUSPECT2 timeout="1s"/>
               <pbcast.NAKACK2 use_mcast_xmit="false" xmit_interval="2s"/>
               <UNICAST3 xmit_interval="500ms"/>
               <pbcast.STABLE desired_avg_gossip="50s" max_bytes="4M"/>

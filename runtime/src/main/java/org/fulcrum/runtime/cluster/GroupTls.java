@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.fulcrum.runtime.security.Credentials;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class GroupTls extends DefaultSocketFactory {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTls.class);
     private static final int MAX_LOGGED_REFUSALS = 32;
+    private static final Duration RECONNECT_TIME = Duration.ofSeconds(1);
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
 
     private final Credentials credentials;
@@ -85,8 +87,19 @@ final class GroupTls extends DefaultSocketFactory {
     void reconnectAfterRenewal() {
         Instant latest = credentials.loadedAt();
         if (!certificateInUse.getAndSet(latest).equals(latest)) {
-            Thread.ofVirtual().name("reconnecting").start(() -> transport.clearConnections(true));
+            Thread.ofVirtual().name("reconnecting").start(this::reconnect);
         }
+    }
+
+    /**
+     * JGroups also suspects a peer whose connection it has closed itself. Meanwhile, heartbeats still reveal failures.
+     */
+    private void reconnect() {
+
+        transport.enableSuspectEvents(false);
+        transport.clearConnections(true);
+        LockSupport.parkNanos(RECONNECT_TIME.toNanos());
+        transport.enableSuspectEvents(true);
     }
 
     /** Logs a refusal once per 10 min, because a refused member tries again every few seconds. */
