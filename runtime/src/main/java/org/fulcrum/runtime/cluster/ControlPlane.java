@@ -116,7 +116,7 @@ public final class ControlPlane implements AutoCloseable {
             }
             case ControlMessage.ReportRequest request -> sendReportTo(from);
             case ControlMessage.VersionedPolicy policy -> {
-                if (newsFilter.isLocalNode(from)) {
+                if (directory.isLocalNode(from)) {
                     listener.policyReceived(policy).ifPresent(newer -> send(List.of(from), newer));
                 }
             }
@@ -268,7 +268,7 @@ public final class ControlPlane implements AutoCloseable {
         send(receivers, new ControlMessage.ReportRequest());
     }
 
-    /** Returns the means to ask nodes. */
+    /** Returns the sender of requests to nodes. */
     public NodeRequests requests() {
         return requests;
     }

@@ -27,7 +27,7 @@ final class GroupSocket extends Socket {
     /** Timeout for the whole handshake. */
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(15);
 
-    /** JGroups reads each connection on one thread, and does not say from which socket a message has come. */
+    /** JGroups reads each connection on one thread, and does not report from which socket a message has come. */
     private static final ThreadLocal<GroupSocket> LAST_READ = new ThreadLocal<>();
 
     private final GroupTls tls;
@@ -84,7 +84,7 @@ final class GroupSocket extends Socket {
     /** Closes this socket. Logs the error, unless the peer has only gone away. */
     void fail(IOException error) {
         if (error instanceof SSLException && !(error.getCause() instanceof IOException) && !isClosed()) {
-            tls.logRefusal(getInetAddress(), cause(error));
+            tls.refusals().refused(getInetAddress().getHostAddress(), cause(error));
         }
         abort();
     }

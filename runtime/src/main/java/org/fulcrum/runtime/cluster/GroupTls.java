@@ -1,24 +1,20 @@
 package org.fulcrum.runtime.cluster;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.wire.RefusalLog;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.TCP;
 import org.jgroups.util.DefaultSocketFactory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the TLS sockets of a channel, and decides which certificates may join it. The factory of
@@ -26,16 +22,14 @@ import org.slf4j.LoggerFactory;
  * accepts, so a single frozen peer would silence this member.
  */
 final class GroupTls extends DefaultSocketFactory {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupTls.class);
-    private static final int MAX_LOGGED_REFUSALS = 32;
+
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(1);
-    private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
 
     private final Credentials credentials;
     private final boolean connectsSites;
     private final TCP transport;
     private final AtomicReference<Instant> certificateInUse;
-    private final Map<String, Long> loggedAtNanos = new HashMap<>();
+    private final RefusalLog refusals = new RefusalLog("group port");
 
     private GroupTls(GroupSettings settings, TCP transport) {
         this.credentials = settings.credentials();
@@ -68,7 +62,7 @@ final class GroupTls extends DefaultSocketFactory {
         return credentials;
     }
 
-    /** Returns the peer of a connection, or throws an error that says why the peer cannot be a member. */
+    /** Returns the peer of a connection, or throws an error that states why the peer cannot be a member. */
     Identity member(SSLSession session) throws SSLPeerUnverifiedException {
         Identity peer = credentials.peer(session);
         if (connectsSites && !peer.isNode()) {
@@ -102,13 +96,7 @@ final class GroupTls extends DefaultSocketFactory {
         transport.enableSuspectEvents(true);
     }
 
-    /** Logs a refusal once per 10 min, because a refused member tries again every few seconds. */
-    synchronized void logRefusal(InetAddress peer, String cause) {
-        long now = System.nanoTime();
-        String line = peer.getHostAddress() + ": " + cause;
-        loggedAtNanos.values().removeIf(at -> now - at > LOG_INTERVAL.toNanos());
-        if (loggedAtNanos.size() < MAX_LOGGED_REFUSALS && loggedAtNanos.putIfAbsent(line, now) == null) {
-            LOG.warn("no membership with {}", line);
-        }
+    RefusalLog refusals() {
+        return refusals;
     }
 }

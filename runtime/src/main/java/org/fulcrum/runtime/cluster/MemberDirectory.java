@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.security.Identity;
 import org.jgroups.Address;
@@ -26,6 +27,7 @@ final class MemberDirectory {
     private final boolean hasRelay;
     private final Map<String, MemberAddress> addressByName = new ConcurrentHashMap<>();
 
+    private final Set<String> localNodeNames = ConcurrentHashMap.newKeySet();
     private volatile Map<UUID, Address> view = Map.of();
 
     private record MemberAddress(long incarnation, Address address, String streamPort) {}
@@ -46,6 +48,18 @@ final class MemberDirectory {
         return address instanceof SiteUUID member
                 ? Optional.ofNullable(member.getSite()).filter(other -> !other.equals(site))
                 : Optional.empty();
+    }
+
+    /** Returns whether an address belongs to a node of the local site. */
+    boolean isLocalNode(Address address) {
+        return !ConsoleAddress.matches(address) && otherSite(address).isEmpty();
+    }
+
+    /**
+     * Returns whether a node of the local site has used a name since this member started, even if the node has left.
+     */
+    boolean isNameOfLocalNode(String name) {
+        return localNodeNames.contains(name);
     }
 
     /** Returns whether messages from this member can reach an address. Only a relay carries messages to other sites. */
@@ -91,15 +105,22 @@ final class MemberDirectory {
     }
 
     private void put(NodeReport report, Address address, int minAhead) {
-        if (addressByName.containsKey(report.name()) || addressByName.size() < MemberTable.MAX_MEMBERS) {
+        boolean hasRoom = addressByName.containsKey(report.name()) || addressByName.size() < MemberTable.MAX_MEMBERS;
+        if (hasRoom && report.incarnation() >= 0 && report.incarnation() <= GossipEntry.MAX_INCARNATION) {
+            if (isLocalNode(address) && localNodeNames.size() < MemberTable.MAX_MEMBERS) {
+                localNodeNames.add(report.name());
+            }
             addressByName.merge(
                     report.name(),
                     new MemberAddress(report.incarnation(), address, report.address()),
-                    (known, latest) -> latest.incarnation - known.incarnation >= minAhead ? latest : known);
+                    (known, latest) -> isLocalNode(address) && !isLocalNode(known.address)
+                                    || latest.incarnation - known.incarnation >= minAhead
+                            ? latest
+                            : known);
         }
     }
 
-    /** Returns where a node answers requests, or throws an error that says why this member cannot ask the node. */
+    /** Returns where a node answers requests, or throws an error that states why this member cannot ask the node. */
     RequestStream.Endpoint endpoint(String node) throws OperatorException {
         MemberAddress known = addressByName.get(node);
         if (known == null) {

@@ -58,12 +58,13 @@ final class NewsFilter {
                 .map(other -> window.stream()
                         .filter(e -> accepts(other, siteOf(e), e.gossipEntry().name()))
                         .toList())
-                .orElse(window);
+                .orElseGet(() ->
+                        window.stream().filter(entry -> !takesLocalName(entry)).toList());
     }
 
     /** Returns whether a member may report that the member with a name has left. */
     boolean acceptsFarewell(Address from, String name) {
-        return isLocalNode(from) || directory.address(name).equals(Optional.of(from));
+        return directory.isLocalNode(from) || directory.address(name).equals(Optional.of(from));
     }
 
     /** Returns whether a member may ask for the report of this member. */
@@ -71,17 +72,18 @@ final class NewsFilter {
         return directory.otherSite(from).map(isAttached::test).orElse(true);
     }
 
-    /** Returns whether a sender is a node of the local site. Only these nodes spread the policy. */
-    boolean isLocalNode(Address from) {
-        return !ConsoleAddress.matches(from) && directory.otherSite(from).isEmpty();
-    }
-
     private boolean isConsole(NodeReport report) {
         return report.observer()
                 && report.address().isEmpty()
                 && report.site().equals(site)
                 && report.equals(report.withoutLists())
+                && !directory.isNameOfLocalNode(report.name())
                 && directory.address(report.name()).map(ConsoleAddress::matches).orElse(true);
+    }
+
+    /** A node that has just started does not know the names of nodes that have left, and may pass on such an entry. */
+    private boolean takesLocalName(AddressedEntry entry) {
+        return directory.isNameOfLocalNode(entry.gossipEntry().name()) && !directory.isLocalNode(address(entry));
     }
 
     private static String siteOf(AddressedEntry entry) {
@@ -90,10 +92,11 @@ final class NewsFilter {
 
     private boolean accepts(String senderSite, String memberSite, String name) {
         boolean isOwnMember = memberSite.equals(senderSite) && !senderSite.equals(site);
-        boolean isNameInUse = directory
-                .address(name)
-                .filter(known -> !directory.otherSite(known).equals(Optional.of(senderSite)))
-                .isPresent();
+        boolean isNameInUse = directory.isNameOfLocalNode(name)
+                || directory
+                        .address(name)
+                        .filter(known -> !directory.otherSite(known).equals(Optional.of(senderSite)))
+                        .isPresent();
         if ((!isOwnMember || isNameInUse) && logLimit.allows(System.nanoTime() / 1_000_000)) {
             LOG.warn(
                     "ignoring news from site {} about member {} of site {}: {}",

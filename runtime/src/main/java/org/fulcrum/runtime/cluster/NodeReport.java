@@ -175,7 +175,10 @@ public record NodeReport(
                 partners);
     }
 
-    /** Returns this report without the processes and moves of other users. */
+    /**
+     * Returns this report without the processes and moves of other users. The figures of guests stay; they name no user
+     * and no program.
+     */
     public NodeReport onlyOf(int uid) {
         List<HomeReport> own = homes.stream().filter(home -> home.uid() == uid).toList();
         Set<ProcessKey> keys =

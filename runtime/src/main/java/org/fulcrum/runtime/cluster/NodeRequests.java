@@ -26,7 +26,6 @@ import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Credentials;
-import org.fulcrum.runtime.security.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -211,11 +210,6 @@ public final class NodeRequests implements Peers, AutoCloseable {
                         question,
                         ControlMessage.MailAnswer.class,
                         ControlMessage.MailAnswer::location));
-    }
-
-    @Override
-    public Optional<Identity> identityOf(String node) {
-        return node.equals(self) ? Optional.of(credentials.self()) : directory.identity(node);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.cluster;
 
 import java.util.Optional;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
@@ -14,7 +15,8 @@ record PeerRights(Credentials credentials, MemberDirectory directory, PeerReques
     /** Refuses a question with the code {@code forbidden}, {@code not-a-node} or {@code other-site}. */
     void check(Identity peer, ControlMessage.Question question) throws OperatorException {
         if (credentials.isForbidden(peer)) {
-            throw new OperatorException("forbidden", peer + " is forbidden; see `fulcrum key status`");
+            throw new OperatorException(
+                    "forbidden", peer + " is forbidden; see `fulcrum key status` and people.viewer");
         }
         if (!peer.isNode() && question instanceof ControlMessage.NodeQuestion) {
             throw new OperatorException("not-a-node", "only nodes may send this request, but " + peer + " is a person");
@@ -34,26 +36,32 @@ record PeerRights(Credentials credentials, MemberDirectory directory, PeerReques
 
     /** The CA of another site can issue a certificate with the name of any node. */
     private boolean ownsItsName(Identity peer) {
-        return siteOf(peer.name()).map(peer.site()::equals).orElse(true);
+        return !directory.isNameOfLocalNode(peer.name())
+                && siteOf(peer.name()).map(peer.site()::equals).orElse(true);
     }
 
     private boolean isOpenTo(String site, ControlMessage.Question question) {
         return switch (question) {
             case ControlMessage.ReserveQuestion q -> true; // the admission of guests decides
             case ControlMessage.ExplainQuestion q -> mayMove(site, q.pid(), q.destination());
-            case ControlMessage.MoveQuestion q -> mayMove(site, q.pid(), Optional.of(q.destination()));
+            case ControlMessage.MoveQuestion q ->
+                !q.order().allowsCpuMismatch() && mayMove(site, q.pid(), Optional.of(q.destination()));
             case ControlMessage.FilesQuestion q -> q.user().site().equals(site) && handler.acceptsGuestsOf(site);
             case ControlMessage.MailQuestion q -> handler.mayAskForMailbox(site, q.query());
             default -> false;
         };
     }
 
-    /** A site may move its guests between its nodes, and send them back. A third site needs the owner's consent. */
+    /**
+     * A site may move its guests between its nodes, and send them back. A third site needs the owner's consent. An
+     * unknown node may be at a third site. The choice of {@code best} respects the owner's terms.
+     */
     private boolean mayMove(String site, int pid, Optional<String> destination) {
-        boolean toThirdSite = destination
-                .flatMap(this::siteOf)
-                .filter(to -> !to.equals(site) && !to.equals(credentials.self().site()))
-                .isPresent();
+        boolean toThirdSite = destination.map(Destination::parse).orElse(null) instanceof Destination.Node(String to)
+                && siteOf(to)
+                        .map(its -> !its.equals(site)
+                                && !its.equals(credentials.self().site()))
+                        .orElse(true);
         return handler.findProcess(pid)
                 .filter(process -> !toThirdSite || process.terms().otherSites())
                 .flatMap(process -> siteOf(process.node()))

@@ -16,10 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class RequestServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RequestServer.class);
 
-    /**
-     * A connection that is older than this may not ask any more. So an expired certificate or a dropped CA takes
-     * effect.
-     */
+    /** A connection accepts no requests after 120 s. So an expired certificate or a dropped CA takes effect. */
     private static final Duration MAX_AGE = RequestLinks.MAX_AGE.multipliedBy(2);
 
     private static final int MAX_CONNECTIONS_PER_CERTIFICATE = 32;

@@ -115,7 +115,7 @@ final class Results {
             emptyPolls.add(
                     call,
                     stream.payloadAddress() + CallLayout.RESULT_HEAD_BYTES + CallLayout.OUT_HEAD_BYTES,
-                    stream.payloadLong(CallLayout.RESULT_HEAD_BYTES));
+                    outLength(stream, CallLayout.RESULT_HEAD_BYTES));
         }
         if ((flags & CallLayout.BROKEN_PIPE) != 0) {
             Signals.sendToThread(bodyPid, call.hostTid(), Signals.SIGPIPE);
@@ -190,6 +190,15 @@ final class Results {
         signals.cancelIfInterrupted(call.hostTid());
     }
 
+    /** Returns the length of the result buffer that begins at an offset of the frame. */
+    private static long outLength(FrameStream stream, long at) throws IOException {
+        long length = stream.payloadLong((int) at);
+        if (length < 0 || length > stream.length() - at - CallLayout.OUT_HEAD_BYTES) {
+            throw new IOException("the home node sent a result buffer of " + length + " bytes in a shorter frame");
+        }
+        return length;
+    }
+
     private long copyOuts(FrameStream stream, PendingCall call, int count) throws IOException {
         if (count > call.outs().count()) {
             throw new IOException("the home node sent " + count + " result buffers for a call with "
@@ -198,11 +207,8 @@ final class Results {
         long at = CallLayout.RESULT_HEAD_BYTES;
         long failed = 0;
         for (int i = 0; i < count; i++) {
-            long length = stream.payloadLong((int) at);
+            long length = outLength(stream, at);
             at += CallLayout.OUT_HEAD_BYTES;
-            if (length < 0 || at + length > stream.length()) {
-                throw new IOException("the home node sent a result buffer of " + length + " bytes in a shorter frame");
-            }
             long[] pieces = call.outs().pieces(i);
             long written = PollAnswers.isPollArray(call.nr(), i)
                     ? pollAnswers.write(pieces[0], stream.payloadAddress() + at, (int) length)

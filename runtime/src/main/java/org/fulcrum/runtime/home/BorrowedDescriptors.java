@@ -10,6 +10,7 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.ChildProcesses;
 import org.fulcrum.runtime.linux.Descriptors;
 import org.fulcrum.runtime.linux.Kernel;
+import org.fulcrum.runtime.linux.Mirrors;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.platform.ProcSelfFiles;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ final class BorrowedDescriptors implements AutoCloseable {
     record DescriptorCopy(int fd, Type type, String procPath, boolean runtimeMayWrite) {}
 
     private final int pidfd;
-    private final int pid;
+    private final Mirrors mirrors;
     private final Map<Integer, DescriptorCopy> copies = new HashMap<>();
     private final NativeMemory stat = new NativeMemory(STAT_BYTES);
 
@@ -70,11 +71,10 @@ final class BorrowedDescriptors implements AutoCloseable {
      * Creates an empty set of copies for one deputy.
      *
      * @param pidfd pidfd of the deputy, which must stay open while this object is used
-     * @param pid pid of the deputy
      */
-    BorrowedDescriptors(int pidfd, int pid) {
+    BorrowedDescriptors(int pidfd, Mirrors mirrors) {
         this.pidfd = pidfd;
-        this.pid = pid;
+        this.mirrors = mirrors;
     }
 
     /**
@@ -90,7 +90,7 @@ final class BorrowedDescriptors implements AutoCloseable {
         if (copies.size() >= MAX_BORROWED) {
             return null;
         }
-        int copy = Descriptors.copyFromProcess(pidfd, fd);
+        int copy = mirrors.copyDescriptor(pidfd, fd);
         if (copy < 0) {
             return null;
         }
@@ -129,7 +129,7 @@ final class BorrowedDescriptors implements AutoCloseable {
     private String procPath(int fd) {
         try {
             String path = Files.readSymbolicLink(Path.of("/proc/self/fd/" + fd)).toString();
-            return ProcSelfFiles.describesDeputy(path, pid) ? path : "";
+            return ProcSelfFiles.describesDeputy(path, mirrors.pid()) ? path : "";
         } catch (IOException e) {
             return "";
         }

@@ -169,6 +169,6 @@ final class CallRequest {
         if ((flags[buffer] & CallLayout.SIZED_BY_RESULT) == 0) {
             return length[buffer];
         }
-        return result <= 0 ? 0 : (int) Math.min(length[buffer], result * unit[buffer]);
+        return result <= 0 ? 0 : Math.clamp(result * unit[buffer], 0, length[buffer]);
     }
 }

@@ -98,8 +98,7 @@ public final class DeputyLoop {
         this.store = store;
         this.files = files;
         this.calls = calls;
-        borrowedDescriptors =
-                new BorrowedDescriptors(deputy.pidfd(), deputy.mirrors().pid());
+        borrowedDescriptors = new BorrowedDescriptors(deputy.pidfd(), deputy.mirrors());
         signalfdSignals = new SignalfdSignals(deputy, readiness, signalMasks);
         link = link(stream, listener, fileSizeLimit);
         epoll.add(stream.socket().fd());

@@ -14,7 +14,6 @@ import org.fulcrum.runtime.linux.Mirrors;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.ProcFs;
-import org.fulcrum.runtime.linux.ProcessMemoryFile;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;
@@ -114,7 +113,7 @@ final class MappedFiles {
         }
         int length = Math.clamp(available - offset, 0, CallLayout.MAPPING_PART_BYTES);
         results.begin(call);
-        if (ProcessMemoryFile.read(mirrors.pid(), address + offset, results.addOut(length), length) == length) {
+        if (mirrors.memory().readTo(mirrors.pid(), address + offset, results.addOut(length), length) == 0) {
             results.send(call.sequence(), offset, CallLayout.MAPPING_PART);
         } else {
             results.send(call, -Errno.ENOSYS);

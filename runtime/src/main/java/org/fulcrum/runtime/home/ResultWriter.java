@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.home;
 
 import java.io.IOException;
+import java.util.Objects;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.home.ResultStore.CallState;
 import org.fulcrum.runtime.home.ResultStore.Place;
@@ -106,6 +107,7 @@ final class ResultWriter {
     /** Adds an output buffer. Returns the address to which its bytes must be written. */
     long addOut(int length) {
         NativeMemory frame = place.frame();
+        Objects.checkFromIndexSize(offset + CallLayout.OUT_HEAD_BYTES, /* size= */ length, /* length= */ frame.size());
         frame.putLong(offset, length);
         long bytes = frame.at(offset + CallLayout.OUT_HEAD_BYTES);
         offset += CallLayout.OUT_HEAD_BYTES + CallLayout.padded(length);

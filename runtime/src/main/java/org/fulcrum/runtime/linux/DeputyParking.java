@@ -178,6 +178,7 @@ public final class DeputyParking {
     /** Starts the signal listener and detaches the tracer from all threads of the deputy. */
     static Deputy startDeputy(
             TracedProcess process, Mirrors mirrors, Resources resources, Map<Integer, Long> signalMasks) {
+        mirrors.guard();
         Pair listenerPair = resources.pairs().getLast();
         int pidfd = Descriptors.pidfd(process.pid());
         // The small buffer leaves signals in the kernel's queue that the listener cannot send yet. There, several
@@ -347,6 +348,7 @@ public final class DeputyParking {
         }
         TracedProcess process = new TracedProcess(ptrace, pid, pid);
         process.seizeAll(Ptrace.OPTIONS_HOME, deputy.listenerTid());
+        DeputyGuard.requireScratch(process.pid(), image.scratchBase());
         process.adoptScratch(image.scratchBase(), image.scratchSlots());
         process.threads().forEach(process::blockSignals);
         endListener(process, deputy);

@@ -49,6 +49,7 @@ public final class DeputyRecovery {
 
     /** Turns the process into a working deputy again. */
     Deputy recover(Stage stage) {
+        DeputyGuard.requireScratch(process.pid(), image.scratchBase());
         process.threads().forEach(process::blockSignals);
         if (stage != Stage.PARKED) {
             endListener(image);

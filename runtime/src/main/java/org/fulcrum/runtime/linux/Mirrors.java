@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public final class Mirrors implements AutoCloseable {
     private final int[] endingTids;
 
     private long runtimeSequence;
+    private @Nullable DeputyGuard guard;
 
     /**
      * One mirror.
@@ -75,6 +77,21 @@ public final class Mirrors implements AutoCloseable {
     /** Returns whether an address range overlaps the scratch region, the runtime's memory in the deputy. */
     public boolean usesMemory(long address, long length) {
         return address < scratch + ParasiteLayout.regionBytes(slots) && scratch < address + length;
+    }
+
+    /** Protects all further access with a {@link DeputyGuard}. Must be called before the threads run untraced. */
+    void guard() {
+        guard = new DeputyGuard(pid, memory);
+    }
+
+    /** Returns a copy of a descriptor of the deputy, or a negative errno. */
+    public int copyDescriptor(int pidfd, int fd) {
+        int copy = Descriptors.copyFromProcess(pidfd, fd);
+        if (copy >= 0 && guard != null && !guard.isIntact()) {
+            Descriptors.close(copy);
+            return -Errno.ESRCH;
+        }
+        return copy;
     }
 
     /** Returns the deputy's pid. */
@@ -143,7 +160,7 @@ public final class Mirrors implements AutoCloseable {
 
     /** Returns whether a thread has ended, so that it executes no more code. */
     private static boolean hasEnded(int pid, int tid) {
-        return Signals.sendToThread(pid, tid, 0) == -org.fulcrum.runtime.abi.Errno.ESRCH
+        return Signals.sendToThread(pid, tid, 0) == -Errno.ESRCH
                 || ProcFs.state(tid).map(s -> s == 'Z' || s == 'X').orElse(true);
     }
 
@@ -282,8 +299,7 @@ public final class Mirrors implements AutoCloseable {
         if (length == ParasiteLayout.REPLY_BYTES) {
             return new Result(true, false, reply.getLong(0));
         }
-        boolean isEmpty =
-                length == -org.fulcrum.runtime.abi.Errno.EAGAIN || length == -org.fulcrum.runtime.abi.Errno.EINTR;
+        boolean isEmpty = length == -Errno.EAGAIN || length == -Errno.EINTR;
         return new Result(false, !isEmpty, 0);
     }
 
@@ -297,7 +313,7 @@ public final class Mirrors implements AutoCloseable {
         do {
             result = receive(mirror, 0);
         } while (!result.present() && !result.ended());
-        return result.ended() ? -org.fulcrum.runtime.abi.Errno.ESRCH : result.value();
+        return result.ended() ? -Errno.ESRCH : result.value();
     }
 
     /** Interrupts a blocked call of a mirror. The call ends with EINTR, unless it has a result already. */
@@ -337,7 +353,7 @@ public final class Mirrors implements AutoCloseable {
     public long spawnMirror(Mirror parent, int minDescriptor) {
         int slot = reserveSlot();
         if (slot < 0) {
-            return -org.fulcrum.runtime.abi.Errno.ENOMEM;
+            return -Errno.ENOMEM;
         }
         long at = dataAddress(slot);
         long result = call(parent, Nr.SOCKETPAIR, 1, 5 | 0x80000, 0, at);
@@ -347,7 +363,7 @@ public final class Mirrors implements AutoCloseable {
         }
         ByteBuffer fds = ByteBuffer.wrap(memory.read(pid, at, 8)).order(ByteOrder.LITTLE_ENDIAN);
         int pidfd = Descriptors.pidfd(pid);
-        int runtimeFd = Descriptors.copyFromProcess(pidfd, fds.getInt(0));
+        int runtimeFd = copyDescriptor(pidfd, fds.getInt(0));
         RuntimeSockets.mark(pidfd, fds.getInt(4));
         Descriptors.close(pidfd);
         long processFd = call(parent, Nr.FCNTL, fds.getInt(4), 1030, minDescriptor);
@@ -379,5 +395,8 @@ public final class Mirrors implements AutoCloseable {
     public void close() {
         mirrors.values().forEach(m -> Descriptors.close(m.socket()));
         mirrors.clear();
+        if (guard != null) {
+            guard.close();
+        }
     }
 }

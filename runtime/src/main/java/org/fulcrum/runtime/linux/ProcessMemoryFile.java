@@ -1,31 +1,44 @@
 package org.fulcrum.runtime.linux;
 
+import java.lang.ref.Reference;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 
 /**
- * Reads the memory of a process through /proc/PID/mem. Unlike {@link RemoteMemory}, this ignores the protection of
- * pages.
+ * The memory of one program, through {@code /proc/PID/mem}. Unlike the pid, the open file does not follow the process
+ * into another program. It also reaches pages that the process itself may not read.
  */
-public final class ProcessMemoryFile {
+final class ProcessMemoryFile implements AutoCloseable {
     private static final int AT_CWD = -100;
-    private static final int O_CLOEXEC = 0x8_0000;
+    private static final int O_RDWR_CLOEXEC = 0x8_0002;
 
-    private ProcessMemoryFile() {}
+    private int fd;
 
-    /**
-     * Copies memory of a process to native memory of this runtime. Stops at the first page that cannot be read, such as
-     * a page beyond the end of a mapped file.
-     *
-     * @return number of bytes, or a negative errno
-     */
-    public static long read(int pid, long address, long to, long length) {
+    ProcessMemoryFile(int pid) {
         NativeMemory path = NativeMemory.ofString("/proc/" + pid + "/mem");
-        long fd = Kernel.call(Nr.OPENAT, AT_CWD, path.address(), O_CLOEXEC);
-        if (Kernel.failed(fd)) {
-            return fd;
+        try {
+            fd = (int) Kernel.check(
+                    Kernel.call(Nr.OPENAT, AT_CWD, path.address(), O_RDWR_CLOEXEC),
+                    "opening the memory of process " + pid);
+        } finally {
+            Reference.reachabilityFence(path);
         }
-        long bytes = Kernel.call(Nr.PREAD64, fd, to, length, address);
-        Descriptors.close((int) fd);
-        return bytes;
+    }
+
+    /** Returns the number of copied bytes, or the negative errno that process_vm_readv(2) would return. */
+    synchronized long copy(boolean write, long address, long local, long length) {
+        long bytes = fd < 0 ? 0 : Kernel.call(write ? Nr.PWRITE64 : Nr.PREAD64, fd, local, length, address);
+        if (bytes == 0) {
+            return -Errno.ESRCH;
+        }
+        return bytes < 0 ? -Errno.EFAULT : bytes;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (fd >= 0) {
+            Descriptors.close(fd);
+            fd = -1;
+        }
     }
 }

@@ -194,7 +194,11 @@ public final class Ptrace {
 
     /** Waits until a thread stops or ends. */
     public WaitStatus await(int tid) {
-        return waitFor(tid, 0);
+        WaitStatus next = waitFor(tid, 0);
+        if (next.stopped() && next.event() == WaitStatus.EVENT_EXEC) {
+            throw DeputyGuard.kill(tid); // the runtime's code never does this, so the owner has changed the code
+        }
+        return next;
     }
 
     /** Polls whether a thread has stopped or ended. If neither has happened, the returned tid is 0. */

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux;
 
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and writes another process's memory (process_vm_readv(2)). Each thread needs its own instance. */
 public final class RemoteMemory {
@@ -14,6 +15,13 @@ public final class RemoteMemory {
 
     private final NativeMemory vectors = new NativeMemory(32);
     private NativeMemory buffer = new NativeMemory(INITIAL_BUFFER_BYTES);
+
+    private @Nullable ProcessMemoryFile pinned;
+
+    /** Directs all further reads and writes to one program's memory, whatever pid they name. */
+    void pinTo(ProcessMemoryFile memory) {
+        pinned = memory;
+    }
 
     /** Returns {@code length} bytes of another process's memory. */
     public byte[] read(int pid, long address, int length) {
@@ -83,7 +91,9 @@ public final class RemoteMemory {
             vectors.putLong(8, length - done);
             vectors.putLong(16, address + done);
             vectors.putLong(24, length - done);
-            long got = Kernel.call(nr, pid, vectors.address(), 1, vectors.at(16), 1, 0);
+            long got = pinned != null
+                    ? pinned.copy(nr == Nr.PROCESS_VM_WRITEV, address + done, local + done, length - done)
+                    : Kernel.call(nr, pid, vectors.address(), 1, vectors.at(16), 1, 0);
             if (got <= 0) {
                 return got == 0 ? -Errno.EFAULT : got;
             }

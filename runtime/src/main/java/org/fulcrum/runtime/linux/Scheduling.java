@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.linux;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +68,18 @@ public final class Scheduling {
         if (manners.timerSlackNanos() > 0) {
             setSlack(tid, manners.timerSlackNanos());
         }
+    }
+
+    /**
+     * Returns {@code wanted}, but with the priority of a local thread if {@code wanted} is real-time or below nice 0.
+     */
+    public static ThreadScheduling limitedTo(int tid, ThreadScheduling wanted) {
+        ByteBuffer attributes = ByteBuffer.wrap(wanted.attributes()).order(ByteOrder.LITTLE_ENDIAN);
+        boolean raised = attributes.limit() == ATTRIBUTES_BYTES
+                && (REAL_TIME_POLICIES.contains(attributes.getInt(POLICY)) || attributes.getInt(NICE) < 0);
+        return raised
+                ? new ThreadScheduling(of(tid).attributes(), wanted.processorMask(), wanted.timerSlackNanos())
+                : wanted;
     }
 
     /** Takes real-time policies and negative nice values away from all threads of a process. */

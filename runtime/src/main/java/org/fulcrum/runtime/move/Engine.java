@@ -127,6 +127,9 @@ public interface Engine extends AutoCloseable {
     /** Orders a move of a process whose home is this node. If {@code node} is this node, the process moves home. */
     CompletableFuture<MoveResult> move(int pid, String node, MoveOrder order);
 
+    /** Like {@link #move}, for a caller who is no administrator. The move fails if the process becomes privileged. */
+    CompletableFuture<MoveResult> moveUnprivileged(int pid, String node, MoveOrder order);
+
     /**
      * Returns the processor features that a process may have chosen to use.
      *

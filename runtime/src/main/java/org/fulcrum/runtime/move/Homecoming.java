@@ -71,7 +71,7 @@ final class Homecoming {
             progress.phase(MovePhase.FREEZE);
             progress.programFrozen();
             away.loop().pauseSignals(true);
-            captured = source.stopBody(List.of());
+            captured = source.stopBody(List.of(), away.image(), server);
         } catch (MoveFailed e) {
             away.thaw();
             throw e;

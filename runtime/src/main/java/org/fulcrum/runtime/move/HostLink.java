@@ -9,7 +9,9 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
 
 /**
@@ -224,11 +226,19 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
      * Stops the body on the host, and returns its captured image.
      *
      * @param missing paths of files that the target node does not have
+     * @param before the image with which the process went to the host
      */
-    Wire.CapturedProcess stopBody(Collection<String> missing) throws MoveFailed {
+    Wire.CapturedProcess stopBody(Collection<String> missing, ProcessImage before, StreamServer server)
+            throws MoveFailed {
         send(Frames.STOP, Wire.texts(List.copyOf(missing)));
         try {
-            return Wire.capturedProcess(new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS)));
+            Wire.CapturedProcess sent = Wire.capturedProcess(new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS)));
+            return new Wire.CapturedProcess(
+                    HostImage.checked(sent.image(), before, server.isFromOtherSite(stream)),
+                    sent.pageRuns(),
+                    sent.wholeMappings(),
+                    sent.usage(),
+                    sent.hugePages());
         } catch (IOException e) {
             throw new MoveFailed("bad-image", node + " sent an unreadable image of the process: " + e.getMessage());
         }

@@ -190,7 +190,15 @@ public final class LiveEngine implements Engine {
 
     @Override
     public CompletableFuture<MoveResult> move(int pid, String node, MoveOrder order) {
-        boolean privileged = isPrivileged(pid);
+        return move(pid, node, order, isPrivileged(pid));
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> moveUnprivileged(int pid, String node, MoveOrder order) {
+        return move(pid, node, order, false);
+    }
+
+    private CompletableFuture<MoveResult> move(int pid, String node, MoveOrder order, boolean privileged) {
         boolean mustLeave =
                 order.motive().filter(motive -> motive.expectedPace() == 0).isPresent();
         ManagedProcess process;

@@ -49,7 +49,7 @@ final class OnwardMove {
             progress.programFrozen();
             away.loop().pauseSignals(true);
             Set<String> missing = body.missingFiles(mappedFiles(away));
-            Wire.CapturedProcess captured = away.link().stopBody(missing);
+            Wire.CapturedProcess captured = away.link().stopBody(missing, away.image(), context.server());
             checkFiles(captured.image(), missing);
             CompletableFuture<DescriptorTable> descriptors = DescriptorTable.readInBackground(process.pid());
             faults.reached(FaultPoint.ONWARD_STOPPED);

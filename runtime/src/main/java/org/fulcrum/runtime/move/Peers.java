@@ -1,14 +1,12 @@
 package org.fulcrum.runtime.move;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
-import org.fulcrum.runtime.security.Identity;
 
 /** Sends the requests of moves to other nodes. The control plane implements this interface. */
 public interface Peers {
@@ -34,7 +32,4 @@ public interface Peers {
      * file, in the same order.
      */
     CompletableFuture<List<FileIdentity.Match>> compareFiles(String node, SiteUser user, List<FileIdentity> files);
-
-    /** Returns the identity that the certificate of a node must have; empty if the node is unknown. */
-    Optional<Identity> identityOf(String node);
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.Objects;
+import javax.net.ssl.SSLException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.core.residency.Takeover;
 import org.fulcrum.runtime.home.DeputyLoop;
@@ -166,7 +167,7 @@ final class Recovery {
                                 location.address().token(),
                                 Clocks.now().boot());
             } catch (IOException e) {
-                if (e instanceof StreamServer.Refused
+                if (e instanceof StreamServer.Refused && !(e.getCause() instanceof SSLException)
                         || e instanceof ConnectException
                         || System.nanoTime() - deadline > 0) {
                     throw new IOException("cannot reconnect to " + location.node() + ": " + e.getMessage(), e);

@@ -34,7 +34,7 @@ public record People(Identity self, Map<Role, List<String>> roles, Function<Stri
             return new Caller(peer.name(), peer.role().orElseGet(() -> roleOf(account)), claimed.node(), account.uid());
         }
         if (!peer.site().equals(self.site())) {
-            return new Caller(claimed.name(), claimed.role(), peer.name(), Caller.NO_UID);
+            return new Caller(peer.site() + "/" + claimed.name(), claimed.role(), peer.name(), Caller.NO_UID);
         }
         Role here = Role.OWNER.includes(claimed.role()) ? claimed.role() : roleOf(accountOf(claimed.uid()));
         return new Caller(

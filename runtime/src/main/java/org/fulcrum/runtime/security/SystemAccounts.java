@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,31 +24,44 @@ public final class SystemAccounts {
     private static final Logger LOG = LoggerFactory.getLogger(SystemAccounts.class);
     private static final Duration MAX_AGE = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final int MAX_USERS = 4096;
     private static final Pattern NUMBER_AND_NAME = Pattern.compile("[=,]([0-9]+)\\((.*?)\\)(?=[ ,]|$)");
     private static final Account ROOT = new Account("root", 0, Set.of());
 
-    private record Lookup(long startNanos, FutureTask<Optional<Account>> task) {}
+    private record Lookup(long startNanos, CompletableFuture<Optional<Account>> answer) {}
 
     private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
 
-    /** Returns the account with this name or number; empty if there is none, or no answer within 3 s. */
+    /**
+     * Returns the account with this name or number; empty if there is none. If a lookup fails, the last answer stays.
+     */
     public Optional<Account> find(String user) {
         if (user.equals("0") || user.equals(ROOT.name())) {
             return Optional.of(ROOT);
         }
         long now = System.nanoTime();
-        lookups.values().removeIf(lookup -> now - lookup.startNanos() > MAX_AGE.toNanos());
-        Lookup lookup = lookups.computeIfAbsent(user, key -> new Lookup(now, new FutureTask<>(() -> ask(key))));
-        lookup.task().run();
-        try {
-            return lookup.task().get();
-        } catch (ExecutionException failed) {
-            lookups.remove(user, lookup);
-            LOG.warn("cannot look up user {}, so the user has no groups: {}", user, failed.getMessage());
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
+        if (lookups.size() > MAX_USERS) {
+            lookups.clear();
         }
-        return Optional.empty();
+        return lookups.compute(
+                        user,
+                        (key, last) -> last != null && now - last.startNanos() < MAX_AGE.toNanos()
+                                ? last
+                                : new Lookup(
+                                        now,
+                                        CompletableFuture.supplyAsync(
+                                                () -> askOrKeep(key, last), Thread::startVirtualThread)))
+                .answer()
+                .join();
+    }
+
+    private static Optional<Account> askOrKeep(String user, @Nullable Lookup last) {
+        try {
+            return ask(user);
+        } catch (IOException | InterruptedException failed) {
+            LOG.warn("cannot look up user {}, trying again in 60 s: {}", user, failed.getMessage());
+            return last == null ? Optional.empty() : last.answer().getNow(Optional.empty());
+        }
     }
 
     private static Optional<Account> ask(String user) throws IOException, InterruptedException {

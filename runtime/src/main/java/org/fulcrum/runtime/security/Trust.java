@@ -65,7 +65,7 @@ final class Trust extends X509ExtendedTrustManager {
         }
     }
 
-    /** Returns the holder of a certificate, or throws an error that says why the certificate is not accepted now. */
+    /** Returns the holder of a certificate, or throws an error that states why the certificate is not accepted now. */
     Identity identify(X509Certificate[] chain) throws CertificateException {
         Identity known = verified.get(chain[0]);
         Identity holder = known != null ? known : Identity.of(chain[0]);
@@ -78,7 +78,7 @@ final class Trust extends X509ExtendedTrustManager {
             verified.put(chain[0], holder);
         }
         if (isForbidden.test(holder)) {
-            throw new CertificateException(holder + " is forbidden; see `fulcrum key status`");
+            throw new CertificateException(holder + " is forbidden; see `fulcrum key status` and people.viewer");
         }
         return holder;
     }
@@ -146,7 +146,7 @@ final class Trust extends X509ExtendedTrustManager {
         identify(chain);
     }
 
-    /** Names no CA. So a peer always sends its certificate, and the log can say what is wrong with it. */
+    /** Names no CA. So a peer always sends its certificate, and the log can report what is wrong with it. */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return new X509Certificate[0];

@@ -1,27 +1,31 @@
 package org.fulcrum.runtime.wire;
 
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs refused connections: the same line once per minute, and at most 32 lines per minute. Thread-safe. */
-final class RefusalLog {
-    private static final Logger LOG = LoggerFactory.getLogger(StreamServer.class);
+public final class RefusalLog {
+    private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_LINES = 32;
 
-    private final Set<String> logged = new HashSet<>();
-    private long periodStart = System.nanoTime();
+    private final String port;
+    private final Map<String, Long> loggedAtNanos = new HashMap<>();
 
-    synchronized void refused(String address, String cause) {
-        if (System.nanoTime() - periodStart > PERIOD_NANOS) {
-            periodStart = System.nanoTime();
-            logged.clear();
-        }
-        if (logged.size() < MAX_LINES && logged.add(address + " " + cause)) {
-            LOG.warn("stream port: refused a connection from {}: {}", address, cause);
+    /** Creates the log of a port, such as "stream port". */
+    public RefusalLog(String port) {
+        this.port = port;
+    }
+
+    /** Logs that one of the two ends has refused a connection. */
+    public synchronized void refused(String address, String cause) {
+        long now = System.nanoTime();
+        loggedAtNanos.values().removeIf(at -> now - at > PERIOD_NANOS);
+        if (loggedAtNanos.size() < MAX_LINES && loggedAtNanos.putIfAbsent(address + " " + cause, now) == null) {
+            LOG.warn("{}: refused a connection with {}: {}", port, address, cause);
         }
     }
 }

@@ -92,7 +92,9 @@ public final class StreamClient {
             return stream;
         } catch (SSLException e) {
             stream.close();
-            throw new Refused("TLS with the " + node + " failed: " + e.getMessage());
+            Refused refused = new Refused("TLS with the " + node + " failed: " + e.getMessage());
+            refused.initCause(e);
+            throw refused;
         } catch (IOException | RuntimeException e) {
             stream.close();
             throw e;

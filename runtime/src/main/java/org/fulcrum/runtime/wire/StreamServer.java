@@ -49,7 +49,7 @@ public final class StreamServer implements AutoCloseable {
     private final Tickets tickets;
     private final Map<Integer, Acceptor> services = new ConcurrentHashMap<>();
     private final PendingConnections pending = new PendingConnections();
-    private final RefusalLog refusals = new RefusalLog();
+    private final RefusalLog refusals = new RefusalLog("stream port");
     private final Credentials credentials;
     private final StreamClient client;
 
@@ -68,6 +68,13 @@ public final class StreamServer implements AutoCloseable {
         tickets = new Tickets(credentials.enabled());
         listener = StreamSocket.listen(address, port);
         Thread.ofPlatform().daemon().name("stream port").start(this::accept);
+    }
+
+    /** Returns whether the certificate at the other end of a stream names another site. */
+    public boolean isFromOtherSite(FrameStream stream) {
+        return stream.peer()
+                .filter(peer -> !peer.site().equals(credentials.self().site()))
+                .isPresent();
     }
 
     /** Returns the number of the stream port. */

@@ -99,7 +99,7 @@ class NewsFilterTest {
         assertFalse(filter.accepts(console, Reports.node("desk").site("a").build()));
         assertEquals(List.of(), acceptedNames(console, entry("n7", "a")));
         assertFalse(filter.acceptsFarewell(console, "n2"));
-        assertFalse(filter.isLocalNode(console));
+        assertFalse(directory.isLocalNode(console));
     }
 
     @Test
@@ -107,6 +107,14 @@ class NewsFilterTest {
         directory.storeSender(Reports.node("n9").build(), new SiteUUID(new UUID(3, 4), "n9", "c"));
         assertEquals(List.of(), acceptedNames(GATEWAY_OF_B, entry("n9", "b")));
         assertFalse(filter.acceptsFarewell(GATEWAY_OF_B, "n9"));
-        assertFalse(filter.isLocalNode(GATEWAY_OF_B));
+        assertFalse(directory.isLocalNode(GATEWAY_OF_B));
+    }
+
+    @Test
+    void nameOfALocalNodeStaysReservedAfterItsFarewell() {
+        directory.storeSender(Reports.node("n2").build(), new SiteUUID(new UUID(3, 4), "n2", "a"));
+        directory.remove("n2", Long.MAX_VALUE);
+        assertEquals(List.of(), acceptedNames(GATEWAY_OF_B, entry("n2", "b")));
+        assertEquals(List.of(), acceptedNames(new SiteUUID(new UUID(5, 6), "n5", "a"), entry("n2", "b")));
     }
 }

@@ -102,7 +102,7 @@ class NodeRequestsTest {
             announce(port);
             String message =
                     String.valueOf(failure(requests.planDrain("n2", ANN)).getMessage());
-            assertTrue(message.endsWith("is spiffe://a/node/n9, not spiffe://a/node/n2"), message);
+            assertTrue(message.endsWith("is spiffe://a/node/n9, which is not the expected node"), message);
             assertTrue(connections.isEmpty());
         }
     }

@@ -54,6 +54,7 @@ class PeerRightsTest {
         "b,m1,1,n2,ok",
         "b,m1,1,m2,ok",
         "b,m1,1,k1,other-site",
+        "b,m1,1,unknown,other-site",
         "b,m1,2,m1,other-site",
         "c,k1,1,k1,other-site",
         "b,n2,1,home,other-site"

@@ -59,8 +59,7 @@ class BorrowedCallsTest {
     private final byte[] bytes = new byte[BYTES];
     private final Deputy deputy = NoDeputy.ofThisProcess();
     private final Readiness readiness = new Readiness();
-    private final BorrowedDescriptors descriptors =
-            new BorrowedDescriptors(deputy.pidfd(), deputy.mirrors().pid());
+    private final BorrowedDescriptors descriptors = new BorrowedDescriptors(deputy.pidfd(), deputy.mirrors());
     private final NativeMemory scratch = new NativeMemory(BYTES);
     private FrameStream host;
     private FrameStream home;

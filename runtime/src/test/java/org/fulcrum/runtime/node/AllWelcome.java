@@ -2,7 +2,6 @@ package org.fulcrum.runtime.node;
 
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
@@ -10,7 +9,6 @@ import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
-import org.fulcrum.runtime.security.Identity;
 
 /** Peers for tests: each node accepts all processes, and no node knows a mailbox. */
 public record AllWelcome() implements Peers {
@@ -33,10 +31,5 @@ public record AllWelcome() implements Peers {
     public CompletableFuture<List<FileIdentity.Match>> compareFiles(
             String node, SiteUser user, List<FileIdentity> files) {
         return CompletableFuture.completedFuture(Collections.nCopies(files.size(), FileIdentity.Match.SAME));
-    }
-
-    @Override
-    public Optional<Identity> identityOf(String node) {
-        return Optional.of(Identity.node("test", node));
     }
 }

@@ -171,6 +171,11 @@ public final class ScriptedEngine implements Engine {
     }
 
     @Override
+    public CompletableFuture<MoveResult> moveUnprivileged(int pid, String node, MoveOrder order) {
+        return move(pid, node, order);
+    }
+
+    @Override
     public CompletableFuture<MoveResult> move(int pid, String node, MoveOrder order) {
         if (homes.stream()
                 .anyMatch(home -> home.key().pid() == pid && home.node().equals(node))) {

@@ -231,10 +231,14 @@ public final class ClusterState {
 
     /** Returns the latest reports of a home node about its processes. */
     public List<HomeReport> homeReports(String node) {
-        return rows().stream()
-                .filter(row -> row.name().equals(node))
-                .flatMap(row -> row.report().homes().stream())
-                .toList();
+        synchronized (members) {
+            long now = nowMillis();
+            return members.rows(now).stream()
+                    .filter(row -> row.name().equals(node))
+                    .findFirst()
+                    .map(row -> reportCache.withCachedLists(row, now).homes())
+                    .orElse(List.of());
+        }
     }
 
     /** Calls a listener on the thread of the heartbeat when snapshots have changed. */

@@ -24,7 +24,7 @@ public final class FramedRequests implements RequestStream {
         stream.limit(WireCodec.MAX_BYTES);
     }
 
-    /** Returns the means to connect to other nodes with these credentials. */
+    /** Returns an opener that connects to other nodes with these credentials. */
     public static RequestStream.Opener opener(Credentials credentials) {
         StreamClient client = new StreamClient(credentials);
         return to -> new FramedRequests(client.open(to.host(), to.port(), to.node(), Frames.PURPOSE_REQUESTS));

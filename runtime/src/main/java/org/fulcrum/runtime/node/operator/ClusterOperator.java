@@ -57,7 +57,7 @@ public final class ClusterOperator implements Operator {
             return membership.clusterState();
         }
 
-        /** Returns the means to ask nodes. */
+        /** Returns the sender of requests to nodes. */
         public NodeRequests requests() {
             return membership.controlPlane().requests();
         }

@@ -107,7 +107,9 @@ public final class HomeNodeRequests implements PeerRequestHandler {
         }
 
         manualMoves.storeOrder(process.key(), order);
-        return engine.move(pid, target.get(), order);
+        return caller.role() == Role.ADMIN
+                ? engine.move(pid, target.get(), order)
+                : engine.moveUnprivileged(pid, target.get(), order);
     }
 
     @Override

@@ -64,7 +64,7 @@ public final class LocalVerbs implements VerbHandler {
             case "adopt" -> adoptAndAudit(operator, fields.number("pid"));
             case "started" -> started(fields, caller);
             case "snapshot" -> snapshot(operator);
-            case "lanes" -> lanes();
+            case "lanes" -> lanes(user);
             case "explain" -> explain(operator, fields);
             case "migrate" -> migrate(operator, fields, progress);
             case "terms" -> terms(operator, fields);
@@ -137,7 +137,9 @@ public final class LocalVerbs implements VerbHandler {
     private JsonObject snapshot(ClusterOperator operator) {
         JsonObject snapshot = SnapshotJson.snapshot(operator.snapshot());
         JsonArray jobs = new JsonArray();
-        startedJobs.all().forEach(job -> jobs.add(job.toString()));
+        startedJobs.all().stream()
+                .filter(job -> isVisible(job, operator.caller()))
+                .forEach(job -> jobs.add(job.toString()));
         JsonObject answer = LocalReplies.ok("snapshot", snapshot);
         answer.add("startedHere", jobs);
         return answer;
@@ -153,6 +155,10 @@ public final class LocalVerbs implements VerbHandler {
                 : named;
     }
 
+    private boolean isVisible(ProcessKey process, Caller user) {
+        return access.people().isViewer(user.uid()) || belongsTo(process, user.uid());
+    }
+
     private boolean belongsTo(ProcessKey job, int uid) {
         return member.clusterState()
                 .homeReport(job.home(), job.pid())
@@ -164,10 +170,13 @@ public final class LocalVerbs implements VerbHandler {
      * Returns how messages to and from local processes travel now: by memory, by a direct connection, or by the
      * runtimes.
      */
-    private JsonObject lanes() {
+    private JsonObject lanes(Caller user) {
         JsonArray lanes = new JsonArray();
         member.nodeParts()
-                .ifPresent(local -> local.engine().mailLanes().forEach(lane -> lanes.add(SnapshotJson.lane(lane))));
+                .ifPresent(local -> local.engine().mailLanes().stream()
+                        .filter(lane -> isVisible(
+                                new ProcessKey(lane.from().home(), lane.from().pid()), user))
+                        .forEach(lane -> lanes.add(SnapshotJson.lane(lane))));
         return LocalReplies.ok("lanes", lanes);
     }
 
