@@ -36,6 +36,9 @@ final class Group implements AutoCloseable {
      */
     private static final long SEED_ANSWER_MILLIS = 5_000;
 
+    /** The same time if no seed listens, in milliseconds. No handshake can be under way then. */
+    private static final long NO_SEED_MILLIS = 1_000;
+
     /** How often this member looks for a free port, if its settings name none. Other programs look for ports, too. */
     private static final int FREE_PORT_ATTEMPTS = 5;
 
@@ -57,10 +60,8 @@ final class Group implements AutoCloseable {
             int attempts = settings.port() == 0 ? FREE_PORT_ATTEMPTS : 1;
             while (true) {
                 Group group = new Group(settings.name(), GroupStack.channel(settings.withFixedPort()));
-                if (groupExists) {
-                    GMS membership = group.channel.getProtocolStack().findProtocol(GMS.class);
-                    membership.setJoinTimeout(SEED_ANSWER_MILLIS);
-                }
+                GMS membership = group.channel.getProtocolStack().findProtocol(GMS.class);
+                membership.setJoinTimeout(groupExists ? SEED_ANSWER_MILLIS : NO_SEED_MILLIS);
                 group.channel.setReceiver(group.receiver(inbox));
                 attempts--;
                 if (group.connect(settings.cluster(), attempts > 0)) {

@@ -103,7 +103,7 @@ final class GroupStack {
               <pbcast.NAKACK2 use_mcast_xmit="false" xmit_interval="2s"/>
               <UNICAST3 xmit_interval="500ms"/>
               <pbcast.STABLE desired_avg_gossip="50s" max_bytes="4M"/>
-              <pbcast.GMS print_local_addr="false" join_timeout="1s"/>
+              <pbcast.GMS print_local_addr="false" join_timeout="3s"/>
               <FRAG4 frag_size="%d"/>
             </config>
             """.formatted(
