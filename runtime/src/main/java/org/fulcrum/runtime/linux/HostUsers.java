@@ -19,8 +19,8 @@ public final class HostUsers {
             KernelFiles.read(Path.of("/proc/self/uid_map")).contains("4294967295");
 
     private final String localSite;
-    private final Map<Account, Integer> ids = new HashMap<>();
-    private final Map<Integer, Account> accounts = new HashMap<>();
+    private final Map<SiteUid, Integer> ids = new HashMap<>();
+    private final Map<Integer, SiteUid> accounts = new HashMap<>();
 
     /**
      * A user id of a site.
@@ -28,7 +28,7 @@ public final class HostUsers {
      * @param site name of the site
      * @param uid user id at this site
      */
-    public record Account(String site, int uid) {}
+    public record SiteUid(String site, int uid) {}
 
     /** Creates the users of a node of the given site. */
     public HostUsers(String localSite) {
@@ -62,19 +62,19 @@ public final class HostUsers {
     }
 
     /** Returns the user id that {@link #forMail} gives to an account; empty if the account can have no mailbox here. */
-    public synchronized Optional<Integer> findMailUid(Account account) {
+    public synchronized Optional<Integer> findMailUid(SiteUid account) {
         return isLocal(account.site())
                 ? Optional.of(account.uid()).filter(uid -> !accounts.containsKey(uid))
                 : Optional.ofNullable(ids.get(account));
     }
 
     /** Returns the account for which a user id of this node stands. */
-    public synchronized Account accountOf(int hostUid) {
-        return accounts.getOrDefault(hostUid, new Account(localSite, hostUid));
+    public synchronized SiteUid accountOf(int hostUid) {
+        return accounts.getOrDefault(hostUid, new SiteUid(localSite, hostUid));
     }
 
     private synchronized HostUser reserve(SiteUser user) {
-        Account account = new Account(user.site(), user.uid());
+        SiteUid account = new SiteUid(user.site(), user.uid());
         int id = ids.getOrDefault(account, FIRST_ID + 1 + ids.size());
         if (id > FIRST_ID + MAX_USERS) {
             throw new IllegalStateException("all " + MAX_USERS + " user ids for guests are in use; restart the node");

@@ -170,7 +170,7 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
 
     /** Returns the question for a receiver's mailbox. {@code uid} owns the sender's mailbox on this node. */
     MailboxQuery query(Address sender, Address receiver, int uid) {
-        HostUsers.Account account = mailboxes.users().accountOf(uid);
+        HostUsers.SiteUid account = mailboxes.users().accountOf(uid);
         return new MailboxQuery(sender, receiver, account.site(), account.uid(), server.self());
     }
 
@@ -186,7 +186,7 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
 
     /** Returns what this node knows about the location of a mailbox. */
     public MailboxLocation answer(MailboxQuery query) {
-        Optional<Integer> owner = mailboxes.users().findMailUid(new HostUsers.Account(query.site(), query.uid()));
+        Optional<Integer> owner = mailboxes.users().findMailUid(new HostUsers.SiteUid(query.site(), query.uid()));
         if (owner.isEmpty()) {
             return MailboxLocation.of(MailboxLocation.Code.UNKNOWN);
         }

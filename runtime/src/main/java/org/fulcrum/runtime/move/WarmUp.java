@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WarmUp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+    private static final long STOP_TIMEOUT_MILLIS = 5_000;
     private static final String HOME = "here";
     private static final String FIRST_HOST = "there";
     private static final String SECOND_HOST = "yonder";
@@ -233,10 +234,15 @@ final class WarmUp implements AutoCloseable {
         }
     }
 
-    /** Stops the warm-up, even during a move. */
+    /** Stops the warm-up, even during a move. Waits up to 5 s until its body and control group are gone. */
     @Override
     public void close() {
         stopped = true;
         thread.interrupt();
+        try {
+            thread.join(STOP_TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
