@@ -119,7 +119,9 @@ final class NotificationLoop {
             return;
         }
         SyscallRule rule = SyscallTable.builtIn().rule(nr, arguments);
-        if (memoryCalls.needsHome(nr, arguments)) {
+        // The runtimes reach a body and its deputy through their first threads, so these must not end alone.
+        boolean endsFirstThread = nr == Nr.EXIT && hostTid == context.body().localPid();
+        if (endsFirstThread || memoryCalls.needsHome(nr, arguments)) {
             context.returnForCall(hostTid, id, rule.name());
             return;
         }
