@@ -98,11 +98,12 @@ class KernelsTest {
         Files.writeString(home.file("/tmp/old.properties"), """
                 node.name=old
                 bind.address=127.0.0.1
+                cluster.key=%s/n1/cluster.key
                 cluster.port=0
                 stream.port=0
                 run.directory=/tmp/old
                 kernel.hide=pidfd-getfd
-                """);
+                """.formatted(lab.stateDirectory()));
         Lab.CommandResult result = lab.exec("n1", TIMEOUT, "fulcrum", "node", "--config", "/tmp/old.properties");
         assertEquals(1, result.status());
         assertTrue(

@@ -127,11 +127,12 @@ class StockDebianTest {
         Files.writeString(config, """
                 node.name=other
                 bind.address=127.0.0.1
+                cluster.key=%s/n1/cluster.key
                 cluster.port=7900
                 stream.port=7901
                 run.directory=/tmp/other
                 state.directory=/run/other
-                """);
+                """.formatted(lab.stateDirectory()));
         assertTrue(check("true").requireSuccess().contains("yes  state.directory /run/other"));
 
         // The lab's own programs are also below /var/lib, so they must stay accessible.
