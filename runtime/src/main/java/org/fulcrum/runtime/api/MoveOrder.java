@@ -27,7 +27,7 @@ public record MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive) {
 
         /** Shortens a reason that is too long. */
         public Motive {
-            reason = reason.length() <= MAX_REASON_CHARS ? reason : reason.substring(0, MAX_REASON_CHARS - 1) + "…";
+            reason = PlainText.shortened(reason, MAX_REASON_CHARS);
         }
     }
 

@@ -20,6 +20,11 @@ public final class PlainText {
         return escape(json, c -> c >= ' ' && (isHidden(c) || c == '<' || c == '>' || c == '&'));
     }
 
+    /** Returns at most {@code maxChars} characters of a text. A text that was cut ends with an ellipsis. */
+    public static String shortened(String text, int maxChars) {
+        return text.length() <= maxChars ? text : text.substring(0, maxChars - 1) + "…";
+    }
+
     private static boolean isHidden(int codePoint) {
         return switch (Character.getType(codePoint)) {
             case Character.CONTROL,

@@ -32,7 +32,7 @@ final class NewsFilter {
 
     /** Returns whether a member's report about itself is accepted. */
     boolean accepts(Address from, NodeReport report) {
-        if (ConsoleAddress.matches(from) && directory.otherSite(from).isEmpty()) {
+        if (isLocalConsole(from)) {
             return isConsole(report);
         }
         return directory
@@ -43,7 +43,7 @@ final class NewsFilter {
 
     /** Returns the accepted entries of a gossip window. */
     List<AddressedEntry> acceptedEntries(Address from, List<AddressedEntry> window) {
-        if (ConsoleAddress.matches(from) && directory.otherSite(from).isEmpty()) {
+        if (isLocalConsole(from)) {
             return window.stream()
                     .limit(1)
                     .filter(own -> ConsoleAddress.matches(own.address())
@@ -70,6 +70,10 @@ final class NewsFilter {
     /** Returns whether a member may ask for the report of this member. */
     boolean acceptsReportRequest(Address from) {
         return directory.otherSite(from).map(isAttached::test).orElse(true);
+    }
+
+    private boolean isLocalConsole(Address from) {
+        return ConsoleAddress.matches(from) && directory.otherSite(from).isEmpty();
     }
 
     private boolean isConsole(NodeReport report) {

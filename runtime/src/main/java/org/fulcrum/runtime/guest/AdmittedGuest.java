@@ -3,7 +3,8 @@ package org.fulcrum.runtime.guest;
 import org.fulcrum.runtime.api.ProcessKey;
 
 /**
- * What this node has granted to a guest. Later frames of the home node cannot change these values.
+ * The identity and memory with which this node has admitted a guest. Later frames of the home node cannot change these
+ * values.
  *
  * @param key the process
  * @param site site of its home node

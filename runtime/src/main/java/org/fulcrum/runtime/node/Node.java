@@ -12,6 +12,7 @@ import org.fulcrum.runtime.linux.measure.ProcProcessProbe;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.access.AuditLog;
 import org.fulcrum.runtime.node.access.NodeAccess;
+import org.fulcrum.runtime.node.access.SystemAccounts;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.FramedRequests;
@@ -44,7 +45,6 @@ import org.fulcrum.runtime.scheduling.SiteDetachment;
 import org.fulcrum.runtime.scheduling.Steering;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.People;
-import org.fulcrum.runtime.security.SystemAccounts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

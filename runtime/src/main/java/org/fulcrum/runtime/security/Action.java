@@ -3,7 +3,7 @@ package org.fulcrum.runtime.security;
 import java.util.Locale;
 import org.fulcrum.runtime.api.NodeAvailability;
 
-/** What a caller can request, with the role that the request needs at least. */
+/** A kind of request, with the role that the request needs at least. */
 public enum Action {
     VIEW(Role.VIEWER, "see the cluster"),
     EXPLAIN(Role.OWNER, "examine a program"),

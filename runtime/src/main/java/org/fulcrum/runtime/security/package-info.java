@@ -5,7 +5,8 @@
  * {@link org.fulcrum.runtime.security.People} turns an identity or a local user into a
  * {@link org.fulcrum.runtime.security.Caller}, whose role decides what a request may do.
  *
- * <p>The JDK does all cryptography. Bouncy Castle only encodes certificates and reads PEM files.
+ * <p>All cryptography uses the JDK's interfaces; {@code linux.crypto} lets OpenSSL compute a part of it. Bouncy Castle
+ * only encodes certificates and reads PEM files.
  *
  * <p>Threads: all classes are thread-safe.
  */

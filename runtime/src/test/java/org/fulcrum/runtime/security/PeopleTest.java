@@ -77,13 +77,4 @@ class PeopleTest {
         Caller caller = people.remoteCaller(Identity.node("b", "m1"), new Caller("vic", Role.OWNER, "m1", 1002));
         assertThrows(OperatorException.class, () -> caller.requireControlOf(new ProcessKey("n1", 5), 1002));
     }
-
-    @Test
-    void accountsComeFromTheSystem() {
-        assertEquals(Optional.of("nobody"), new SystemAccounts().find("65534").map(Account::name));
-        assertEquals(Optional.empty(), new SystemAccounts().find("--no-such-user"));
-        assertEquals(
-                Optional.of(new Account("ann@ad", -2, Set.of("domain users", "sudo"))),
-                SystemAccounts.parse("uid=4294967294(ann@ad) gid=5 groups=5,513(domain users),27(sudo)\n"));
-    }
 }

@@ -97,7 +97,7 @@ public final class AuditLog {
     }
 
     private static String shortened(String text) {
-        return text.length() <= MAX_TEXT_CHARS ? text : text.substring(0, MAX_TEXT_CHARS - 1) + "…";
+        return PlainText.shortened(text, MAX_TEXT_CHARS);
     }
 
     /** Opens the file for each line, so logrotate may move it at any time. */

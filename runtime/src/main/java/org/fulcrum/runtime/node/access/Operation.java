@@ -10,7 +10,7 @@ import org.fulcrum.runtime.cluster.ControlMessage;
 import org.fulcrum.runtime.security.Action;
 
 /**
- * What a request asks for, in the terms of permissions and of the audit log.
+ * The content of a request, in the terms of permissions and of the audit log.
  *
  * @param node the node that carries out the request
  * @param process the process that the request is about

@@ -110,7 +110,7 @@ final class Tables {
                     text(p, "moves"),
                     text(p, "forwardedCalls"),
                     lastMove(p.get("lastMove")),
-                    shortened(text(p, "command"), 60));
+                    PlainText.shortened(text(p, "command"), 60));
         }
         return table.lines();
     }
@@ -141,7 +141,7 @@ final class Tables {
                     text(d, "process"),
                     text(d, "to"),
                     Amount.bytes(longValue(d, "bytes")),
-                    shortened(text(d, "command"), 60));
+                    PlainText.shortened(text(d, "command"), 60));
         }
         List<String> lines = new ArrayList<>(table.lines());
         for (JsonElement element : plan.getAsJsonArray("staying")) {
@@ -225,10 +225,6 @@ final class Tables {
                         Amount.bytes(longValue(m, "bytes")),
                         Amount.millis(doubleValue(m, "totalMillis")),
                         Amount.millis(doubleValue(m, "frozenMillis")));
-    }
-
-    static String shortened(String text, int chars) {
-        return text.length() <= chars ? text : text.substring(0, chars - 1) + "…";
     }
 
     static String text(JsonObject object, String name) {

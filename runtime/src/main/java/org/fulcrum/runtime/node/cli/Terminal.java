@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.PlainText;
 
 /**
  * The user's terminal during a full-screen display. Uses the alternate screen of the terminal, and reads single keys
@@ -73,7 +74,7 @@ final class Terminal implements Closeable {
     static List<String> fit(List<String> lines, int rows, int columns) {
         return lines.stream()
                 .limit(rows)
-                .map(line -> Tables.shortened(line, columns))
+                .map(line -> PlainText.shortened(line, columns))
                 .toList();
     }
 

@@ -133,9 +133,9 @@ public final class ClusterOperator implements Operator {
 
     private ProcessKey register(Engine engine, int pid, ProcessTerms.Change terms) throws OperatorException {
         // The engine refuses every process that does not belong to the given user.
-        int owner = ProcFs.realId(pid, "Uid")
-                .filter(uid -> uid != 0 && caller.role() == Role.OPERATOR)
-                .orElse(caller.uid());
+        int owner = caller.role() == Role.OPERATOR
+                ? ProcFs.realId(pid, "Uid").filter(uid -> uid != 0).orElse(caller.uid())
+                : caller.uid();
         return engine.register(pid, caller.actingUid(owner), terms);
     }
 

@@ -285,6 +285,6 @@ final class SelfService {
     }
 
     private static String shortened(String text) {
-        return text.length() <= MAX_TEXT_CHARS ? text : text.substring(0, MAX_TEXT_CHARS - 1) + "…";
+        return PlainText.shortened(text, MAX_TEXT_CHARS);
     }
 }

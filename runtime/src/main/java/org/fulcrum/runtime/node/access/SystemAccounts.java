@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.security;
+package org.fulcrum.runtime.node.access;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.linux.ChildProcesses;
+import org.fulcrum.runtime.security.Account;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +69,7 @@ public final class SystemAccounts {
     private static Optional<Account> ask(String user) throws IOException, InterruptedException {
         ProcessBuilder command = new ProcessBuilder("id", "--", user).redirectError(ProcessBuilder.Redirect.DISCARD);
         command.environment().put("LC_ALL", "C");
-        Process id = command.start();
+        Process id = ChildProcesses.start(command);
         try {
             if (!id.waitFor(TIMEOUT)) {
                 throw new IOException("`id` did not answer within " + TIMEOUT.toSeconds() + " s");
