@@ -5,6 +5,7 @@ import java.net.BindException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jgroups.Address;
@@ -18,6 +19,7 @@ import org.jgroups.View;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.relay.RELAY3;
 import org.jgroups.protocols.relay.SiteMaster;
+import org.jgroups.stack.IpAddress;
 import org.jgroups.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +56,8 @@ final class Group implements AutoCloseable {
     }
 
     /** Joins the group. If no seed answers, founds a new group. */
-    static Group join(GroupSettings settings, Inbox inbox) throws IOException {
+    static Group join(GroupSettings configured, Inbox inbox) throws IOException {
+        GroupSettings settings = configured.withFormerMembers();
         try {
             boolean groupExists = JoinOrder.await(settings);
             int attempts = settings.port() == 0 ? FREE_PORT_ATTEMPTS : 1;
@@ -62,7 +65,7 @@ final class Group implements AutoCloseable {
                 Group group = new Group(settings.name(), GroupStack.channel(settings.withFixedPort()));
                 GMS membership = group.channel.getProtocolStack().findProtocol(GMS.class);
                 membership.setJoinTimeout(groupExists ? SEED_ANSWER_MILLIS : NO_SEED_MILLIS);
-                group.channel.setReceiver(group.receiver(inbox));
+                group.channel.setReceiver(group.receiver(inbox, settings.formerMembers()));
                 attempts--;
                 if (group.connect(settings.cluster(), attempts > 0)) {
                     return group;
@@ -96,7 +99,7 @@ final class Group implements AutoCloseable {
         }
     }
 
-    private Receiver receiver(Inbox inbox) {
+    private Receiver receiver(Inbox inbox, Optional<FormerMembers> formerMembers) {
         return new Receiver() {
             @Override
             public void receive(Message message) {
@@ -107,8 +110,23 @@ final class Group implements AutoCloseable {
             public void viewAccepted(View view) {
                 LOG.info("{} sees {} members: {}", name, view.size(), view.getMembers());
                 inbox.viewChanged(Set.copyOf(view.getMembers()));
+                // A slow disk must not delay the view.
+                formerMembers.ifPresent(store ->
+                        Thread.ofPlatform().daemon().name("storing members").start(() -> store.add(otherNodes(view))));
             }
         };
+    }
+
+    private List<Seed> otherNodes(View view) {
+        List<Seed> nodes = new ArrayList<>();
+        for (Address member : view.getMembers()) {
+            if (!member.equals(channel.getAddress())
+                    && !ConsoleAddress.matches(member)
+                    && channel.down(new Event(Event.GET_PHYSICAL_ADDRESS, member)) instanceof IpAddress address) {
+                nodes.add(new Seed(address.getIpAddress().getHostAddress(), address.getPort()));
+            }
+        }
+        return nodes;
     }
 
     private void decode(Message message, Inbox inbox) {

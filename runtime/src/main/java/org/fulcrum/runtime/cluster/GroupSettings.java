@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.security.Credentials;
 
 /**
@@ -18,6 +19,7 @@ import org.fulcrum.runtime.security.Credentials;
  * @param credentials certificate of this member, and the CAs that it trusts
  * @param relay settings of the relay to other sites; empty if there are no other sites
  * @param relayUnknown whether the member does not know if the cluster has a relay to other sites; true for a console
+ * @param formerMembers stores the members for the next start; empty for a member that stores nothing
  */
 public record GroupSettings(
         String name,
@@ -27,10 +29,30 @@ public record GroupSettings(
         List<Seed> seeds,
         Credentials credentials,
         Optional<RelaySettings> relay,
-        boolean relayUnknown) {
+        boolean relayUnknown,
+        Optional<FormerMembers> formerMembers) {
     /** Copies the seeds. */
     public GroupSettings {
         seeds = List.copyOf(seeds);
+    }
+
+    /**
+     * Returns these settings with former members as further seeds. If some of them listen, the others are omitted,
+     * because each attempt to reach a machine that is switched off delays other messages.
+     */
+    GroupSettings withFormerMembers() {
+        List<Seed> former = formerMembers.map(FormerMembers::read).orElse(List.of());
+        if (seeds.containsAll(former)) {
+            return this;
+        }
+        List<Seed> listening = JoinOrder.listening(former);
+        List<Seed> all = Stream.concat(
+                        seeds.isEmpty() ? Stream.of(new Seed(bindAddress, port)) : seeds.stream(),
+                        (listening.isEmpty() ? former : listening).stream())
+                .distinct()
+                .toList();
+        return new GroupSettings(
+                name, cluster, bindAddress, port, all, credentials, relay, relayUnknown, formerMembers);
     }
 
     /**
@@ -43,7 +65,15 @@ public record GroupSettings(
         }
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(bindAddress))) {
             return new GroupSettings(
-                    name, cluster, bindAddress, free.getLocalPort(), seeds, credentials, relay, relayUnknown);
+                    name,
+                    cluster,
+                    bindAddress,
+                    free.getLocalPort(),
+                    seeds,
+                    credentials,
+                    relay,
+                    relayUnknown,
+                    formerMembers);
         }
     }
 
@@ -61,6 +91,7 @@ public record GroupSettings(
                         g.gateways(),
                         credentials,
                         Optional.empty(),
-                        false));
+                        false,
+                        Optional.empty()));
     }
 }

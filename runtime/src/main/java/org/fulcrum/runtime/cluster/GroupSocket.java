@@ -89,7 +89,8 @@ final class GroupSocket extends Socket {
         abort();
     }
 
-    private static String cause(IOException error) {
+    /** Returns why a handshake has failed, in words for administrators. */
+    static String cause(IOException error) {
         String text = String.valueOf(
                 error.getCause() instanceof CertificateException refused ? refused.getMessage() : error.getMessage());
         if (text.contains("unrecognized SSL message") || text.contains("plaintext")) {

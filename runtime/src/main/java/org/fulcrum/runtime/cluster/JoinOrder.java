@@ -5,9 +5,11 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Gatherers;
 
 /**
  * Makes members that start at the same time join one after another. If each member founded its own group, merging these
@@ -77,13 +79,17 @@ final class JoinOrder {
         return seeds.stream().anyMatch(JoinOrder::listens);
     }
 
+    /** Returns the seeds that accept connections. Tries all of them at the same time. */
+    static List<Seed> listening(List<Seed> seeds) {
+        return seeds.stream()
+                .gather(Gatherers.mapConcurrent(
+                        Math.max(1, seeds.size()), seed -> Optional.of(seed).filter(JoinOrder::listens)))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
     private static boolean listens(Seed seed) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(seed.host(), seed.port()), CONNECT_MILLIS);
-            return true;
-        } catch (IOException notYet) {
-            return false;
-        }
+        return PortProbe.obstacle(seed, Duration.ofMillis(CONNECT_MILLIS)).isEmpty();
     }
 
     private static boolean isSelf(Seed seed, GroupSettings settings) {

@@ -69,7 +69,8 @@ public final class EmbeddedRuntime implements Connector {
                     seeds,
                     credentials(settings, address),
                     Optional.empty(),
-                    true);
+                    true,
+                    Optional.empty());
             return join(group, deadline);
         } catch (IOException failed) {
             throw new OperatorException("cannot-bind", String.valueOf(failed.getMessage()));

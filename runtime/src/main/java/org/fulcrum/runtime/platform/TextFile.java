@@ -6,8 +6,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 
-/** Reads text files as editors save them. */
+/** Reads text files as editors save them, and replaces them. */
 public final class TextFile {
     private TextFile() {}
 
@@ -25,6 +26,21 @@ public final class TextFile {
             return text.startsWith("\377\376") || text.startsWith("\376\377")
                     ? new String(bytes, StandardCharsets.UTF_16)
                     : text;
+        }
+    }
+
+    /** Creates or replaces a file atomically. Preserves its owner, its mode, and symbolic links to the file. */
+    public static void replace(Path file, String text) throws IOException {
+        Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+        Path draft = Files.createDirectories(target.resolveSibling("")).resolve(target.getFileName() + ".new");
+        try {
+            if (Files.exists(target)) {
+                Files.copy(target, draft, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+            }
+            Files.writeString(draft, text);
+            Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(draft);
         }
     }
 }

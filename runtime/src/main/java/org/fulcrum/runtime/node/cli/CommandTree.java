@@ -45,6 +45,7 @@ public final class CommandTree {
                 .addSubcommand(new CordonVerb())
                 .addSubcommand(new UndrainVerb())
                 .addSubcommand(new KeyVerb())
+                .addSubcommand(new JoinVerb())
                 .addSubcommand(new EventsVerb())
                 .addSubcommand(new SdkVerb())
                 .addSubcommand(new PolicyVerb())

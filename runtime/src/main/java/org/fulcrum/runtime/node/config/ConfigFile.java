@@ -28,7 +28,7 @@ import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
-import org.fulcrum.runtime.linux.KernelFiles;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.TextFile;
 import org.fulcrum.runtime.security.KeySource;
@@ -90,8 +90,17 @@ public final class ConfigFile {
 
     /** Reads and checks the file. */
     public static NodeConfig read(Path file) throws ConfigException {
+        try {
+            return parse(file, TextFile.read(file));
+        } catch (IOException unreadable) {
+            throw new ConfigException(file, "cannot be read: " + unreadable);
+        }
+    }
+
+    /** Checks a text that is, or will become, the content of the file. */
+    public static NodeConfig parse(Path file, String text) throws ConfigException {
         Properties properties = new Properties();
-        try (Reader reader = new StringReader(TextFile.read(file))) {
+        try (Reader reader = new StringReader(text)) {
             properties.load(reader);
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new ConfigException(file, "cannot be read: " + unreadable);
@@ -214,7 +223,8 @@ public final class ConfigFile {
     }
 
     private String name() throws ConfigException {
-        String name = matching("node.name", hostName(), NAME, "letters, digits, '.', '_', '-', at most 63");
+        String name =
+                matching("node.name", DefaultPaths.hostName(), NAME, "letters, digits, '.', '_', '-', at most 63");
         if (RESERVED_NAMES.contains(name)) {
             throw new ConfigException(
                     file, "node.name", name, "another name, because `fulcrum migrate` uses this word");
@@ -337,10 +347,5 @@ public final class ConfigFile {
                 .getProperty(key, defaultValue)
                 .replaceFirst("\\s#.*", "")
                 .strip();
-    }
-
-    /** Returns the name of this machine. Asks the kernel, because the name may be missing in DNS. */
-    private static String hostName() {
-        return KernelFiles.read(Path.of("/proc/sys/kernel/hostname")).strip();
     }
 }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.cluster.FormerMembers;
 import org.fulcrum.runtime.cluster.GroupSettings;
 import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
@@ -120,6 +121,14 @@ public record NodeConfig(
 
     /** Returns the settings that the control plane needs. */
     public GroupSettings groupSettings(Credentials credentials) {
-        return new GroupSettings(name, cluster, bindAddress, clusterPort, seeds, credentials, gateway, false);
+        return new GroupSettings(
+                name, cluster, bindAddress, clusterPort, seeds, credentials, gateway, false, formerMembers());
+    }
+
+    /** Returns the store for the addresses of other nodes. Empty for an observer, and if ports change at each start. */
+    public Optional<FormerMembers> formerMembers() {
+        return observer || clusterPort == 0
+                ? Optional.empty()
+                : Optional.of(new FormerMembers(stateDirectory, cluster, seeds));
     }
 }
