@@ -27,7 +27,7 @@ public final class Main {
         // Locale.ROOT formats numbers with the digits 0 to 9. Some locales use other digits, which the kernel, JGroups
         // and other nodes could not read.
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
-        int status = CommandTree.create(Main::runNode).execute(args);
+        int status = CommandTree.execute(Main::runNode, args);
         System.exit(status);
     }
 

@@ -1,5 +1,11 @@
 package org.fulcrum.runtime.node.cli;
 
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.api.Release;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -12,7 +18,6 @@ public final class CommandTree {
     @Command(
             name = "fulcrum",
             mixinStandardHelpOptions = true,
-            version = "fulcrum ${sys:fulcrum.version:-development}",
             synopsisSubcommandLabel = "VERB",
             description = "Moves running, unmodified Linux processes from one machine to another.",
             footer = {
@@ -24,33 +29,57 @@ public final class CommandTree {
 
     /** Returns the command line. The verb {@code node} calls {@code runner}. */
     public static CommandLine create(NodeRunner runner) {
-        CommandLine run = new CommandLine(new RunVerb());
-        run.setUnmatchedOptionsArePositionalParams(true).setStopAtPositional(true);
-        CommandLine mpirun = new CommandLine(new MpirunVerb());
-        mpirun.setUnmatchedOptionsArePositionalParams(true).setStopAtPositional(true);
-        CommandLine root = new CommandLine(new Root())
-                .addSubcommand(new NodeVerb(runner))
-                .addSubcommand(run)
-                .addSubcommand(mpirun)
-                .addSubcommand(new PsVerb())
-                .addSubcommand(new NodesVerb())
-                .addSubcommand(new SitesVerb())
-                .addSubcommand(new SiteVerb())
-                .addSubcommand(new TopVerb())
-                .addSubcommand(new MigrateVerb())
-                .addSubcommand(new AdoptVerb())
-                .addSubcommand(new ClassVerb())
-                .addSubcommand(new ExplainVerb())
-                .addSubcommand(new DrainVerb())
-                .addSubcommand(new CordonVerb())
-                .addSubcommand(new UndrainVerb())
-                .addSubcommand(new KeyVerb())
-                .addSubcommand(new JoinVerb())
-                .addSubcommand(new EventsVerb())
-                .addSubcommand(new SdkVerb())
-                .addSubcommand(new PolicyVerb())
-                .addSubcommand(new DecisionsVerb())
-                .addSubcommand(new SimulateVerb());
+        return withVerbs(verbs(runner).values());
+    }
+
+    /**
+     * Runs a command and returns its exit status. Builds only the verb that the command names, because reading the
+     * annotations of all verbs takes longer than most commands.
+     */
+    public static int execute(NodeRunner runner, String... args) {
+        Map<String, Supplier<Object>> verbs = verbs(runner);
+        Supplier<Object> named = args.length == 0 ? null : verbs.get(args[0]);
+        return withVerbs(named == null ? verbs.values() : List.of(named)).execute(args);
+    }
+
+    /** Returns the verbs by name, in the order of the help text. */
+    private static Map<String, Supplier<Object>> verbs(NodeRunner runner) {
+        Map<String, Supplier<Object>> verbs = new LinkedHashMap<>();
+        verbs.put("node", () -> new NodeVerb(runner));
+        verbs.put("join", JoinVerb::new);
+        verbs.put("run", () -> passingOptionsOn(new RunVerb()));
+        verbs.put("mpirun", () -> passingOptionsOn(new MpirunVerb()));
+        verbs.put("ps", PsVerb::new);
+        verbs.put("nodes", NodesVerb::new);
+        verbs.put("sites", SitesVerb::new);
+        verbs.put("site", SiteVerb::new);
+        verbs.put("top", TopVerb::new);
+        verbs.put("migrate", MigrateVerb::new);
+        verbs.put("adopt", AdoptVerb::new);
+        verbs.put("class", ClassVerb::new);
+        verbs.put("explain", ExplainVerb::new);
+        verbs.put("drain", DrainVerb::new);
+        verbs.put("cordon", CordonVerb::new);
+        verbs.put("undrain", UndrainVerb::new);
+        verbs.put("key", KeyVerb::new);
+        verbs.put("events", EventsVerb::new);
+        verbs.put("sdk", SdkVerb::new);
+        verbs.put("policy", PolicyVerb::new);
+        verbs.put("decisions", DecisionsVerb::new);
+        verbs.put("simulate", SimulateVerb::new);
+        return verbs;
+    }
+
+    private static CommandLine passingOptionsOn(Object verb) {
+        return new CommandLine(verb)
+                .setUnmatchedOptionsArePositionalParams(true)
+                .setStopAtPositional(true);
+    }
+
+    private static CommandLine withVerbs(Collection<Supplier<Object>> verbs) {
+        CommandLine root = new CommandLine(new Root());
+        verbs.forEach(verb -> root.addSubcommand(verb.get()));
+        addVersion(root);
         root.setUsageHelpWidth(120).setCaseInsensitiveEnumValuesAllowed(true);
         root.setParameterExceptionHandler((wrong, args) -> usage(wrong));
         root.setExecutionExceptionHandler((failed, command, parsed) -> {
@@ -59,6 +88,12 @@ public final class CommandTree {
             return ExitStatus.REFUSED;
         });
         return root;
+    }
+
+    private static void addVersion(CommandLine command) {
+        command.getCommandSpec().versionProvider(() ->
+                new String[] {"fulcrum " + Release.current().describe()});
+        command.getSubcommands().values().forEach(CommandTree::addVersion);
     }
 
     /** Prints the error and then the correct syntax. These are only two lines, so that the error stays visible. */

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Prints the directory with the files of a small Debian server, and creates it with debootstrap if it does not exist.
+# The release and the mirror are those from which this machine gets its packages. Callers must not change the directory.
+set -euo pipefail
+
+readonly cache=/var/cache/fulcrum-lab
+readonly packages=systemd-sysv,dbus,udev,kmod,iproute2,procps,libssl3,openssh-server,python3-minimal
+
+# shellcheck disable=SC1091
+release=$(. /etc/os-release && echo "$VERSION_CODENAME")
+root=$cache/$release-$(cksum <<<"$packages" | cut -d' ' -f1)
+readonly release root
+
+create() {
+  local mirror proxy=
+  # shellcheck disable=SC2016
+  mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' "Release: $release" 'Component: main' |
+    grep -E '/(debian|ubuntu)/?$' | sed -n 1p) || { echo "apt has no source for $release; add one in /etc/apt"; exit 1; }
+  eval "$(apt-config shell proxy Acquire::http::Proxy)"
+  [ -z "$proxy" ] || export http_proxy=$proxy
+  rm -rf --one-file-system "$root.new"
+  # The mounts and processes of debootstrap end with these namespaces.
+  unshare --mount --pid --fork --kill-child --mount-proc \
+    debootstrap --variant=minbase --include="$packages" "$release" "$root.new" "$mirror"
+  rm -f "$root.new"/var/cache/apt/archives/*.deb
+  : >"$root.new/etc/machine-id" # each machine creates its own
+  [ -z "$proxy" ] || echo "Acquire::http::Proxy \"$proxy\";" >"$root.new/etc/apt/apt.conf.d/proxy"
+  mv "$root.new" "$root"
+}
+
+install -d -m 700 "$cache"
+exec 9<"$cache"
+flock 9
+[ -d "$root" ] || create >&2
+printf '%s\n' "$root"
