@@ -1,18 +1,20 @@
 /*
- * fulcrum-job: runs a job for a fulcrum-run on another node. The runtime starts one fulcrum-job per job:
+ * fulcrum-job: runs a job for a fulcrum-run on another node. The runtime or systemd starts one fulcrum-job per job. The
+ * runtime writes these words to its standard input, each with a zero byte, and then an empty word:
  *
- *   fulcrum-job FD LAUNCHER SOCKET OWNER…
+ *   KEY RUNTIME FD LAUNCHER SOCKET OWNER…
  *
- * FD is the runtime's descriptor of the connection. fulcrum-job copies it, becomes the owner (owner.h) and prints a
- * line. From then on it does not need the runtime, so the job survives a restart. It reads the first frame only as the
- * owner. Its child executes LAUNCHER, this node's fulcrum-run, which registers at SOCKET and becomes the program.
- * The standard input contains the key of the connection.
+ * FD is the descriptor of the connection in the process RUNTIME, and KEY is its key. fulcrum-job copies FD, becomes the
+ * owner (owner.h) and prints a line. From then on it does not need the runtime, so the job survives a restart. It reads
+ * the first frame only as the owner. Its child executes LAUNCHER, this node's fulcrum-run, which registers at SOCKET
+ * and becomes the program.
  */
 #define _GNU_SOURCE
 #include <err.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -31,7 +33,7 @@
 /* Max size of arguments and environment together. The kernel allows at most 6 MiB (execve(2)). */
 #define MAX_TEXT_BYTES (8 << 20)
 
-enum { CONNECTION = 1, LAUNCHER, SOCKET, OWNER };
+enum { KEY, RUNTIME, CONNECTION, LAUNCHER, SOCKET, OWNER };
 
 /* A growing list of texts that ends with NULL. */
 struct texts {
@@ -238,30 +240,44 @@ static void run_job(int launcher, const char *socket)
 		kill(-job, SIGKILL); /* fulcrum-run was killed, or its node is gone */
 }
 
-int main(int argc, char **argv)
+static struct texts read_order(void)
 {
+	struct texts order = {0};
+	char *word = NULL;
+	size_t size = 0;
+	ssize_t length;
+
+	while ((length = getdelim(&word, &size, '\0', stdin)) > 1)
+		append(&order, word);
+	if (length < 0 || order.count <= OWNER || strlen(order.items[KEY]) != TLS_KEY_BYTES)
+		errx(EX_USAGE, "only the runtime uses this program; use `fulcrum run --home best`");
+	free(word);
+	return order;
+}
+
+int main(void)
+{
+	struct texts order = read_order();
+	char **words = order.items;
 	int runtime, connection, launcher;
-	char key[TLS_KEY_BYTES];
 	sigset_t all;
 
-	if (argc <= OWNER || read(STDIN_FILENO, key, sizeof(key)) != sizeof(key))
-		errx(EX_USAGE, "only the runtime starts this program; use `fulcrum run --home best`");
 	setsid();
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, NULL);
-	runtime = (int)syscall(SYS_pidfd_open, getppid(), 0);
-	connection = (int)syscall(SYS_pidfd_getfd, runtime, atoi(argv[CONNECTION]), 0);
-	launcher = open(argv[LAUNCHER], O_PATH | O_CLOEXEC); /* the owner may have no access to its directory */
+	runtime = (int)syscall(SYS_pidfd_open, atoi(words[RUNTIME]), 0);
+	connection = (int)syscall(SYS_pidfd_getfd, runtime, atoi(words[CONNECTION]), 0);
+	launcher = open(words[LAUNCHER], O_PATH | O_CLOEXEC); /* the owner may have no access to its directory */
 	if (connection < 0 || launcher < 0)
-		err(EX_OSERR, "cannot take over the connection, or open %s", argv[LAUNCHER]);
+		err(EX_OSERR, "cannot take over the connection, or open %s", words[LAUNCHER]);
 	close(runtime);
 	channel_adopt(connection);
-	owner_become(argc - OWNER, argv + OWNER);
+	owner_become((int)order.count - OWNER, words + OWNER);
 	(void)!write(STDOUT_FILENO, "\n", 1);
-	if (!channel_accept(key))
+	if (!channel_accept(words[KEY]))
 		err(EX_NOPERM, "refused a job, because the TLS handshake with its caller has failed");
 	append(&arguments, "fulcrum-run");
 	if (await_start())
-		run_job(launcher, argv[SOCKET]);
+		run_job(launcher, words[SOCKET]);
 	return EXIT_SUCCESS;
 }

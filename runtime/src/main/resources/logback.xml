@@ -1,21 +1,15 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Each event is one line on standard error. A service manager can add its own fields. -->
+<!-- Each event is one line on standard error. Under systemd, it is an entry of journald instead. -->
 <configuration>
     <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
-    <conversionRule conversionWord="plain" class="org.fulcrum.runtime.node.LogText"/>
-    <appender name="line" class="ch.qos.logback.core.ConsoleAppender">
-        <target>System.err</target>
-        <encoder>
-            <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level %logger{0}: %plain(%msg%n%ex{6}){}%nopex%n</pattern>
-        </encoder>
+    <conversionRule conversionWord="plain" class="org.fulcrum.runtime.log.LogText"/>
+    <appender name="line" class="org.fulcrum.runtime.node.service.JournaldAppender">
+        <message>%plain(%msg%n%ex{6}){}%nopex</message>
     </appender>
     <!-- Unknown senders can cause log events of JGroups. Each is one line of limited length, without a stack trace. -->
-    <appender name="short" class="ch.qos.logback.core.ConsoleAppender">
-        <target>System.err</target>
-        <filter class="org.fulcrum.runtime.node.LogFlood"/>
-        <encoder>
-            <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level %logger{0}: %plain(%.-400msg %ex{short}){}%nopex%n</pattern>
-        </encoder>
+    <appender name="short" class="org.fulcrum.runtime.node.service.JournaldAppender">
+        <filter class="org.fulcrum.runtime.log.LogFlood"/>
+        <message>%plain(%.-400msg %ex{short}){}%nopex</message>
     </appender>
     <logger name="org.jgroups" level="WARN" additivity="false">
         <appender-ref ref="short"/>

@@ -59,6 +59,16 @@ public final class NodeRuntime {
         signal("TERM");
     }
 
+    /** Asks the runtime to end for a restart, with SIGUSR1, as systemd does. */
+    public void terminateForRestart() {
+        signal("USR1");
+    }
+
+    /** Returns the configuration file of the node. */
+    public Path configFile() {
+        return Path.of(config);
+    }
+
     /** Pauses the runtime with SIGSTOP. */
     public void pause() {
         signal("STOP");

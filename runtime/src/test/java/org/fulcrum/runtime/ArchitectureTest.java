@@ -4,10 +4,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import org.slf4j.Logger;
+import org.slf4j.Marker;
 
 /** Checks the dependencies between the packages of the runtime. */
 @AnalyzeClasses(packages = "org.fulcrum", importOptions = DoNotIncludeTests.class)
@@ -159,4 +162,19 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage(RUNTIME + "linux.measure..")
             .because("moves must not depend on what a node measures for its reports");
+
+    @ArchTest
+    static final ArchRule LOG_ENTRIES_HAVE_AN_EVENT_NAME = noClasses()
+            .that()
+            .resideInAPackage(RUNTIME + ".")
+            .should()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "the call logs at level info or above without a marker",
+                    call -> call.getTargetOwner().isEquivalentTo(Logger.class)
+                            && call.getName().matches("info|warn|error")
+                            && !call.getTarget()
+                                    .getRawParameterTypes()
+                                    .getFirst()
+                                    .isEquivalentTo(Marker.class)))
+            .because("administrators find entries by the names in LogEvent");
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
+import org.fulcrum.runtime.log.LogEvent;
 import org.jgroups.Address;
 import org.jgroups.util.UUID;
 import org.slf4j.Logger;
@@ -162,7 +163,11 @@ public final class ControlPlane implements AutoCloseable {
 
     private void warnOfDuplicateName(Address from) {
         if (duplicateNameLogLimit.allows(System.nanoTime() / 1_000_000)) {
-            LOG.warn("ignoring member {}: the name {} is already in use; set node.name to another name", from, self);
+            LOG.warn(
+                    LogEvent.MEMBER_DUPLICATE,
+                    "ignoring member {}: the name {} is already in use; set node.name to another name",
+                    from,
+                    self);
         }
     }
 
@@ -193,7 +198,11 @@ public final class ControlPlane implements AutoCloseable {
                                     ? report.withCommands(ProcessCommand::withoutArguments)
                                     : message);
         } catch (WireException notSent) {
-            LOG.warn("{} could not send a message to other members: {}", self, notSent.getMessage());
+            LOG.warn(
+                    LogEvent.NETWORK_ERROR,
+                    "{} could not send a message to other members: {}",
+                    self,
+                    notSent.getMessage());
         }
     }
 
@@ -205,7 +214,7 @@ public final class ControlPlane implements AutoCloseable {
                 group.join().gossip(other, entries);
             }
         } catch (WireException notSent) {
-            LOG.warn("{} could not send gossip: {}", self, notSent.getMessage());
+            LOG.warn(LogEvent.NETWORK_ERROR, "{} could not send gossip: {}", self, notSent.getMessage());
         }
     }
 
@@ -232,7 +241,7 @@ public final class ControlPlane implements AutoCloseable {
                 group.join().gossipToSite(site, entries);
             }
         } catch (WireException notSent) {
-            LOG.warn("{} could not send gossip to other sites: {}", self, notSent.getMessage());
+            LOG.warn(LogEvent.NETWORK_ERROR, "{} could not send gossip to other sites: {}", self, notSent.getMessage());
         }
     }
 

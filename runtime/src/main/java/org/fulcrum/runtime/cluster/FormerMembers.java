@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.TextFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,11 @@ public final class FormerMembers {
             TextFile.replace(
                     file, after.stream().map(Seed::toString).collect(Collectors.joining("\n", heading + "\n", "\n")));
         } catch (IOException failed) {
-            LOG.warn("cannot store the members in {}, the next start uses only the seeds: {}", file, failed.toString());
+            LOG.warn(
+                    LogEvent.FILE_ERROR,
+                    "cannot store the members in {}, the next start uses only the seeds: {}",
+                    file,
+                    failed.toString());
         }
     }
 }

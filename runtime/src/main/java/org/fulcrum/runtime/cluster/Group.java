@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.fulcrum.runtime.log.LogEvent;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.Event;
@@ -108,7 +109,7 @@ final class Group implements AutoCloseable {
 
             @Override
             public void viewAccepted(View view) {
-                LOG.info("{} sees {} members: {}", name, view.size(), view.getMembers());
+                LOG.info(LogEvent.GROUP_CHANGED, "{} sees {} members: {}", name, view.size(), view.getMembers());
                 inbox.viewChanged(Set.copyOf(view.getMembers()));
                 // A slow disk must not delay the view.
                 formerMembers.ifPresent(store ->
@@ -143,7 +144,12 @@ final class Group implements AutoCloseable {
             }
         } catch (WireException garbage) {
             if (dropLogLimit.allows(System.nanoTime() / 1_000_000)) {
-                LOG.warn("{} dropped a message from {}: {}", name, message.getSrc(), garbage.getMessage());
+                LOG.warn(
+                        LogEvent.MESSAGE_DROPPED,
+                        "{} dropped a message from {}: {}",
+                        name,
+                        message.getSrc(),
+                        garbage.getMessage());
             }
         }
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +58,10 @@ final class GroupPort extends ServerSocket {
             } catch (IOException failed) {
                 socket.abort();
                 if (!isClosed() && !socket.isConnected()) {
-                    LOG.warn("group port: cannot accept a connection, retrying in 1 s: {}", failed.getMessage());
+                    LOG.warn(
+                            LogEvent.NETWORK_ERROR,
+                            "group port: cannot accept a connection, retrying in 1 s: {}",
+                            failed.getMessage());
                     LockSupport.parkNanos(ERROR_PAUSE.toNanos());
                 }
             }

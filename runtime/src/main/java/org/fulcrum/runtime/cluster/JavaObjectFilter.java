@@ -3,6 +3,7 @@ package org.fulcrum.runtime.cluster;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputFilter.FilterInfo;
 import java.io.ObjectInputFilter.Status;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,9 @@ final class JavaObjectFilter {
         try {
             ObjectInputFilter.Config.setSerialFilter(JavaObjectFilter::decide);
         } catch (IllegalStateException alreadySet) {
-            LOG.info("filter for Java objects from peers not installed: this JVM already has a serialization filter");
+            LOG.info(
+                    LogEvent.NODE_LIMITED,
+                    "filter for Java objects from peers not installed: this JVM already has a serialization filter");
         }
     }
 

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.cluster;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.fulcrum.runtime.log.LogEvent;
 import org.jgroups.Address;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,6 +104,7 @@ final class NewsFilter {
                         .isPresent();
         if ((!isOwnMember || isNameInUse) && logLimit.allows(System.nanoTime() / 1_000_000)) {
             LOG.warn(
+                    LogEvent.MESSAGE_DROPPED,
                     "ignoring news from site {} about member {} of site {}: {}",
                     senderSite,
                     name,

@@ -6,6 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Peers;
@@ -99,7 +100,7 @@ final class RequestDispatcher {
         } catch (OperatorException refused) {
             finish.accept(ControlMessage.ErrorAnswer.of(id, refused));
         } catch (RuntimeException failed) {
-            LOG.error("could not answer {}", request, failed);
+            LOG.error(LogEvent.INTERNAL_ERROR, "could not answer {}", request, failed);
             finish.accept(new ControlMessage.ErrorAnswer(id, "internal", failed.toString()));
         }
     }

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ public final class RequestServer implements AutoCloseable {
         } catch (WireException wrong) {
             if (logLimit.allows(System.nanoTime() / 1_000_000)) {
                 LOG.warn(
+                        LogEvent.CONNECTION_REFUSED,
                         "closed a connection of {}: {}",
                         stream.peer().map(Identity::toString).orElse("a member"),
                         wrong.getMessage());

@@ -82,12 +82,22 @@ public final class GuestBodies implements AutoCloseable {
     }
 
     /**
-     * Asks the home nodes of all guests to take their processes back.
+     * Asks the home nodes of all running guests to take their processes back.
      *
      * @param cause reason that the home nodes receive
      */
     public void sendAllHome(String cause) {
-        guests.forEach(g -> g.requestReturn(cause));
+        guests.stream().filter(GuestBody::isRunning).forEach(g -> g.requestReturn(cause));
+    }
+
+    /** Returns whether this node has no body, not even one that is being built. */
+    public boolean isEmpty() {
+        return guests.isEmpty();
+    }
+
+    /** Returns whether a body is arriving or leaving. */
+    public boolean isAnyMoving() {
+        return !guests.stream().allMatch(GuestBody::isRunning);
     }
 
     Mailboxes mailboxes() {

@@ -10,6 +10,7 @@ import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Notifications;
 import org.fulcrum.runtime.linux.ResourceLimits;
 import org.fulcrum.runtime.linux.Scheduling;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
@@ -217,6 +218,10 @@ public final class GuestBody {
         body().tracer().post(s.tracing()::repeatMirrorRequests);
     }
 
+    boolean isRunning() {
+        return residency.state() == HostedBody.State.RUNNING;
+    }
+
     /** Asks the home node to take the program back. */
     void requestReturn(String cause) {
         home.requests().request(cause);
@@ -237,7 +242,10 @@ public final class GuestBody {
      */
     void reconnectTimedOut(long connectionNumber) {
         if (residency.endIfDisconnected(connectionNumber)) {
-            LOG.warn("ending the body of guest {}: its home node did not reconnect in time", key());
+            LOG.warn(
+                    LogEvent.GUEST_KILLED,
+                    "ending the body of guest {}: its home node did not reconnect in time",
+                    key());
             releaseResources();
         }
     }

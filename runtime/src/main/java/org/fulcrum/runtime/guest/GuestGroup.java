@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.KernelFiles;
 import org.fulcrum.runtime.linux.KernelText;
 import org.fulcrum.runtime.linux.measure.NodeMemory;
+import org.fulcrum.runtime.log.LogEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +107,11 @@ final class GuestGroup implements AutoCloseable {
     /** Logs a warning if the kernel has killed the guest for lack of memory. */
     synchronized void reportMemoryKill(ProcessKey guest) {
         if (field("oom_kill", "memory.events", "memory.oom_control") > 0) {
-            LOG.warn("guest {} was killed for lack of memory; its limit was {} MB", guest, limitBytes / 1_000_000);
+            LOG.warn(
+                    LogEvent.GUEST_KILLED,
+                    "guest {} was killed for lack of memory; its limit was {} MB",
+                    guest,
+                    limitBytes / 1_000_000);
         }
     }
 
@@ -138,7 +143,10 @@ final class GuestGroup implements AutoCloseable {
         try {
             Files.deleteIfExists(directory);
         } catch (IOException e) {
-            LOG.warn("cannot remove a control group, retrying at the next start of the node: {}", e.getMessage());
+            LOG.warn(
+                    LogEvent.FILE_ERROR,
+                    "cannot remove a control group, retrying at the next start of the node: {}",
+                    e.getMessage());
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.linux.KernelFiles;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.measure.CgroupDirectories;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +40,11 @@ final class GuestGroups {
                 removeLeftovers(parent);
                 parents.add(parent);
             } catch (IOException e) {
-                LOG.warn("guests will run without a {} limit: {}; see docs/isolation.md", controller, e.getMessage());
+                LOG.warn(
+                        LogEvent.NODE_LIMITED,
+                        "guests will run without a {} limit: {}; see docs/isolation.md",
+                        controller,
+                        e.getMessage());
             }
         }
     }

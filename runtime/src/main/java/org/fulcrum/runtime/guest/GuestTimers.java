@@ -12,6 +12,7 @@ import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.KernelException;
 import org.fulcrum.runtime.linux.RemoteMemory;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadTimer;
 import org.slf4j.Logger;
@@ -87,7 +88,11 @@ final class GuestTimers {
                 startChecking();
                 answer.accept(0);
             } catch (KernelException e) {
-                LOG.warn("cannot create a timer for guest {}, its call fails: {}", key, e.getMessage());
+                LOG.warn(
+                        LogEvent.GUEST_DISTURBED,
+                        "cannot create a timer for guest {}, its call fails: {}",
+                        key,
+                        e.getMessage());
                 answer.accept(-e.errno());
             }
         });

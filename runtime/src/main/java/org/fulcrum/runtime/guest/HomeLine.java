@@ -4,6 +4,7 @@ import java.io.IOException;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.Wire;
 import org.slf4j.Logger;
@@ -78,7 +79,11 @@ final class HomeLine {
         } catch (IOException e) {
             cause = String.valueOf(e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("handling a frame of guest {} failed, closing its connection", guest.key(), e);
+            LOG.warn(
+                    LogEvent.INTERNAL_ERROR,
+                    "handling a frame of guest {} failed, closing its connection",
+                    guest.key(),
+                    e);
             cause = String.valueOf(e.getMessage());
         } finally {
             source.close();
@@ -87,6 +92,7 @@ final class HomeLine {
             case END -> guest.close();
             case WAIT -> {
                 LOG.warn(
+                        LogEvent.HOME_DISCONNECTED,
                         "guest {} lost its home node: {}; waiting up to {} s for a reconnect",
                         guest.key(),
                         cause,
@@ -113,7 +119,7 @@ final class HomeLine {
     private void reattach(FrameStream newStream) throws IOException {
         long connectionNumber = newStream.sequence();
         StreamReader newReader = replaceStream(newStream, connectionNumber);
-        LOG.info("home node of guest {} reconnected", guest.key());
+        LOG.info(LogEvent.HOME_RECONNECTED, "home node of guest {} reconnected", guest.key());
         guest.resendAfterReconnect();
         read(newStream, newReader, connectionNumber);
     }

@@ -6,6 +6,7 @@ import org.fulcrum.runtime.abi.SyscallRule;
 import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.linux.Capture;
 import org.fulcrum.runtime.linux.Notifications;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,7 +75,7 @@ final class NotificationLoop {
         } catch (IOException e) {
             LOG.debug("cannot send calls of guest {} to its home node: {}", context.key(), e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("notification loop of guest {} failed, ending its body", context.key(), e);
+            LOG.warn(LogEvent.GUEST_KILLED, "notification loop of guest {} failed, ending its body", context.key(), e);
         } finally {
             if (!reported) {
                 endBody.run(); // must precede close(): without a receiver, the body's calls would fail with ENOSYS

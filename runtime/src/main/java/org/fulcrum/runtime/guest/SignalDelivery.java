@@ -14,6 +14,7 @@ import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.SignalInfo;
 import org.fulcrum.runtime.linux.Signals;
 import org.fulcrum.runtime.linux.TraceeEnded;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,7 @@ final class SignalDelivery {
         try {
             body.queueSignal(info);
         } catch (KernelException e) {
-            LOG.warn("signal {} lost for guest {}: {}", signal, key, e.getMessage());
+            LOG.warn(LogEvent.GUEST_DISTURBED, "signal {} lost for guest {}: {}", signal, key, e.getMessage());
             return;
         }
         if (receivers.isEmpty() && (signalfdSignals & bit) != 0) {
@@ -268,7 +269,7 @@ final class SignalDelivery {
                 try {
                     tracing.deliverHeldSignals(hostTid);
                 } catch (KernelException e) {
-                    LOG.warn("signal lost for guest {}: {}", key, e.getMessage());
+                    LOG.warn(LogEvent.GUEST_DISTURBED, "signal lost for guest {}: {}", key, e.getMessage());
                 }
                 cancelIfSignalled(hostTid);
             });

@@ -9,6 +9,7 @@ import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.Epoll;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.wire.Frames;
 import org.slf4j.Logger;
@@ -147,6 +148,7 @@ final class CallService implements AutoCloseable {
         if (!refusalLogged) {
             refusalLogged = true;
             LOG.warn(
+                    LogEvent.CALL_REFUSED,
                     "refused call {} that the host of process {} requested: the syscall table does not forward it in this form; further refusals are not logged",
                     call.nr(),
                     deputy.mirrors().pid());

@@ -15,6 +15,7 @@ import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.SignalInfo;
 import org.fulcrum.runtime.linux.SignalLog;
 import org.fulcrum.runtime.linux.SpinBudget;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.Frames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -232,6 +233,7 @@ public final class DeputyLoop {
                 link.listener().deputyEnded();
             } else {
                 LOG.warn(
+                        LogEvent.INTERNAL_ERROR,
                         "loop of deputy {} failed, giving up the connection to its host",
                         deputy.mirrors().pid(),
                         e);

@@ -3,6 +3,9 @@ package org.fulcrum.runtime.job;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -12,7 +15,9 @@ import java.util.List;
 import org.fulcrum.runtime.linux.ChildProcesses;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.NativePrograms;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.StreamServer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +26,9 @@ public final class JobReception {
     private static final Logger LOG = LoggerFactory.getLogger(JobReception.class);
     private static final long TOKEN_LIFE_MILLIS = 60_000;
     private static final int KEY_BYTES = 16;
+
+    /** Socket on which systemd starts a {@code fulcrum-job} per connection, outside the node's sandbox. */
+    private static final @Nullable String JOB_SOCKET = System.getenv("FULCRUM_JOB_SOCKET");
 
     private final SecureRandom random = new SecureRandom();
     private final StreamServer server;
@@ -57,23 +65,33 @@ public final class JobReception {
      * buffered here.
      */
     private void start(FrameStream stream, JobOwner owner, String key) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                jobProgram.toString(),
+        List<String> words = new ArrayList<>(List.of(
+                key,
+                Long.toString(ProcessHandle.current().pid()),
                 Integer.toString(stream.socket().fd()),
                 launcher.toString(),
                 localSocket.toString()));
-        command.addAll(owner.words());
-        Process process =
-                ChildProcesses.start(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT));
-        try (OutputStream input = process.getOutputStream()) {
-            input.write(key.getBytes(StandardCharsets.US_ASCII)); // all users could read an argument
+        words.addAll(owner.words());
+        if (JOB_SOCKET == null) {
+            Process process = ChildProcesses.start(
+                    new ProcessBuilder(jobProgram.toString()).redirectError(ProcessBuilder.Redirect.INHERIT));
+            handOver(words, process.getOutputStream(), process.getInputStream());
+        } else {
+            SocketChannel unit = SocketChannel.open(UnixDomainSocketAddress.of(JOB_SOCKET));
+            handOver(words, Channels.newOutputStream(unit), Channels.newInputStream(unit));
         }
-        try (InputStream ready = process.getInputStream()) {
+        stream.socket().release();
+        LOG.info(LogEvent.JOB_STARTED, "started a job of user {} for another node", owner.uid());
+    }
+
+    private static void handOver(List<String> words, OutputStream order, InputStream ready) throws IOException {
+        try (order;
+                ready) {
+            order.write((String.join("\0", words) + "\0\0").getBytes(StandardCharsets.UTF_8));
+            order.flush();
             if (ready.read() < 0) {
                 throw new IOException("fulcrum-job has ended before it took the connection");
             }
         }
-        stream.socket().release();
-        LOG.info("process {} starts a job of user {} for another node", process.pid(), owner.uid());
     }
 }

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.Vma;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,10 @@ final class DeputyGuard implements AutoCloseable {
 
     /** Kills a held process that has started another program. Returns the error that ends the work on this process. */
     static TraceeEnded kill(int pid) {
-        LOG.warn("killing process {}: it started another program while it had to execute the runtime's code", pid);
+        LOG.warn(
+                LogEvent.PROGRAM_LOST,
+                "killing process {}: it started another program while it had to execute the runtime's code",
+                pid);
         Signals.send(pid, Signals.SIGKILL);
         return new TraceeEnded(new WaitStatus(pid, Signals.SIGKILL));
     }

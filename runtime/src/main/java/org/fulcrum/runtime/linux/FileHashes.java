@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,7 +99,11 @@ public final class FileHashes implements AutoCloseable {
                 store.put(stamp.text(), output.substring(0, HASH_DIGITS));
             }
         } catch (IOException e) {
-            LOG.warn("cannot hash {}, so moves will transfer its contents: {}", path, e.getMessage());
+            LOG.warn(
+                    LogEvent.FILE_ERROR,
+                    "cannot hash {}, so moves will transfer its contents: {}",
+                    path,
+                    e.getMessage());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +78,11 @@ final class HashStore {
             Files.writeString(next, text());
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            LOG.warn("cannot save {}, the hashes will be computed again after a restart: {}", file, e.toString());
+            LOG.warn(
+                    LogEvent.FILE_ERROR,
+                    "cannot save {}, the hashes will be computed again after a restart: {}",
+                    file,
+                    e.toString());
         }
     }
 

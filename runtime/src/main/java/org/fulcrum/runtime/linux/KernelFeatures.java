@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SeccompFilter;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,10 @@ public final class KernelFeatures {
                 .forEach(missing::add);
         lacking = Set.copyOf(missing);
         missing.forEach(f -> LOG.warn(
-                "kernel feature {}: {}", hidden.contains(f) ? "hidden by kernel.hide" : "missing", f.describe()));
+                LogEvent.NODE_LIMITED,
+                "kernel feature {}: {}",
+                hidden.contains(f) ? "hidden by kernel.hide" : "missing",
+                f.describe()));
         return lacking();
     }
 
@@ -108,6 +112,7 @@ public final class KernelFeatures {
             return vessel.body() != 0;
         } catch (IOException | RuntimeException failed) {
             LOG.warn(
+                    LogEvent.NODE_LIMITED,
                     "creating an empty body failed, kernel feature namespaces counts as missing: {}",
                     failed.getMessage());
             return false;

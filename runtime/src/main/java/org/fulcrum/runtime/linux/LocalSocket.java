@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Arrays;
 
 /**
  * A listening Unix stream socket that identifies its clients. The socket uses functions of the C library, because
@@ -44,8 +43,7 @@ public final class LocalSocket implements AutoCloseable {
         Files.deleteIfExists(path);
         int fd = SocketCalls.socket(SocketCalls.AF_UNIX, SocketCalls.SOCK_STREAM | SocketCalls.SOCK_CLOEXEC, 0);
         try {
-            byte[] address = Arrays.copyOf(new byte[] {SocketCalls.AF_UNIX, 0}, 2 + name.length + 1);
-            System.arraycopy(name, 0, address, 2, name.length);
+            byte[] address = SocketCalls.address(name);
             SocketCalls.bind(fd, address, address.length);
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
             SocketCalls.listen(fd, BACKLOG);

@@ -2,14 +2,15 @@ package org.fulcrum.runtime.linux;
 
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
+import java.util.Arrays;
 
 /**
- * Functions of the C library that {@link LocalSocket} uses. If a call fails, it throws {@link LastErrorException} with
- * the errno.
+ * Functions of the C library for Unix sockets. If a call fails, it throws {@link LastErrorException} with the errno.
  */
 final class SocketCalls {
     static final int AF_UNIX = 1;
     static final int SOCK_STREAM = 1;
+    static final int SOCK_DGRAM = 2;
     static final int SOCK_CLOEXEC = 0x80000;
     static final int SOL_SOCKET = 1;
     static final int SO_PEERCRED = 17;
@@ -26,6 +27,13 @@ final class SocketCalls {
 
     private SocketCalls() {}
 
+    /** Returns a {@code struct sockaddr_un} that ends with the name. */
+    static byte[] address(byte[] name) {
+        byte[] address = Arrays.copyOf(new byte[] {AF_UNIX, 0}, 2 + name.length);
+        System.arraycopy(name, 0, address, 2, name.length);
+        return address;
+    }
+
     static native int socket(int domain, int type, int protocol) throws LastErrorException;
 
     static native int bind(int fd, byte[] address, int length) throws LastErrorException;
@@ -41,6 +49,9 @@ final class SocketCalls {
     static native long recv(int fd, byte[] buffer, long length, int flags) throws LastErrorException;
 
     static native long send(int fd, byte[] buffer, long length, int flags) throws LastErrorException;
+
+    static native long sendto(int fd, byte[] buffer, long length, int flags, byte[] address, int addressLength)
+            throws LastErrorException;
 
     static native int shutdown(int fd, int how) throws LastErrorException;
 

@@ -6,6 +6,7 @@ import java.util.function.IntFunction;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.linux.LocalConnection;
 import org.fulcrum.runtime.linux.LocalSocket;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,8 @@ final class ConnectionServer implements AutoCloseable {
                         .start(() -> serve(caller));
             } catch (IOException e) {
                 if (!closed) {
-                    LOG.warn("processes get no direct connections any more: {}", e.getMessage());
+                    LOG.warn(
+                            LogEvent.MAILBOX_ERROR, "processes get no direct connections any more: {}", e.getMessage());
                 }
                 return;
             }

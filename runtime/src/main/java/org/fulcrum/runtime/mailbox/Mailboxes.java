@@ -29,6 +29,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.HostUser;
 import org.fulcrum.runtime.linux.HostUsers;
 import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 import org.slf4j.Logger;
@@ -292,7 +293,7 @@ public final class Mailboxes {
             try {
                 SparseFile.empty(file.resolveSibling(HIDDEN_PREFIX + file.getFileName()));
             } catch (IOException e) {
-                LOG.warn("cannot free the memory of the mailbox {}: {}", file, e.getMessage());
+                LOG.warn(LogEvent.MAILBOX_ERROR, "cannot free the memory of the mailbox {}: {}", file, e.getMessage());
             }
         });
     }
@@ -301,7 +302,12 @@ public final class Mailboxes {
         try {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            LOG.warn("cannot rename the mailbox {} to {}: {}", from, to.getFileName(), e.getMessage());
+            LOG.warn(
+                    LogEvent.MAILBOX_ERROR,
+                    "cannot rename the mailbox {} to {}: {}",
+                    from,
+                    to.getFileName(),
+                    e.getMessage());
         }
     }
 
@@ -334,7 +340,7 @@ public final class Mailboxes {
             Files.deleteIfExists(file);
             wakeUserProcesses(file);
         } catch (IOException e) {
-            LOG.warn("cannot remove the mailbox {}: {}", file, e.getMessage());
+            LOG.warn(LogEvent.MAILBOX_ERROR, "cannot remove the mailbox {}: {}", file, e.getMessage());
         }
     }
 
@@ -377,7 +383,7 @@ public final class Mailboxes {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(user, glob)) {
                 files.forEach(found::add);
             } catch (IOException | DirectoryIteratorException e) {
-                LOG.warn("cannot list the mailboxes in {}: {}", user, e.getMessage());
+                LOG.warn(LogEvent.MAILBOX_ERROR, "cannot list the mailboxes in {}: {}", user, e.getMessage());
             }
         }
         return found;
@@ -411,7 +417,11 @@ public final class Mailboxes {
             LOG.debug("{} is no mailbox: {}", file, e.getMessage());
         } catch (InternalError unmapped) {
             // Java reports SIGBUS by this error: the owner of the mailbox has truncated the file.
-            LOG.warn("skipping the mailbox {}, which its owner has truncated: {}", file, unmapped.getMessage());
+            LOG.warn(
+                    LogEvent.MAILBOX_ERROR,
+                    "skipping the mailbox {}, which its owner has truncated: {}",
+                    file,
+                    unmapped.getMessage());
         }
     }
 }

@@ -12,6 +12,7 @@ import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.postal.mailbox.MailboxException;
 import org.fulcrum.postal.mailbox.MailboxMemory;
 import org.fulcrum.postal.mailbox.Slots;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,7 +97,11 @@ final class OpenMailbox implements AutoCloseable {
                         slot,
                         new OutgoingMail(office, memory, slot, memory.outgoing().address(slot), uid));
             } catch (MailboxException broken) {
-                LOG.warn("{} cannot send to an invalid address: {}", memory.owner(), broken.getMessage());
+                LOG.warn(
+                        LogEvent.MAILBOX_ERROR,
+                        "{} cannot send to an invalid address: {}",
+                        memory.owner(),
+                        broken.getMessage());
             }
         }
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.linux.HostUsers;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.slf4j.Logger;
@@ -106,7 +107,7 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
                 complete &= opened(file);
             }
         } catch (IOException e) {
-            LOG.warn("cannot search for mailboxes, retrying: {}", e.getMessage());
+            LOG.warn(LogEvent.MAILBOX_ERROR, "cannot search for mailboxes, retrying: {}", e.getMessage());
         }
         return complete;
     }

@@ -24,7 +24,7 @@ import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 
 /** Manages the processes whose home is this node, and the bodies that this node hosts. Thread-safe. */
-public interface Engine extends AutoCloseable {
+public interface Engine {
     /**
      * A managed process whose home is this node.
      *
@@ -181,14 +181,11 @@ public interface Engine extends AutoCloseable {
      */
     void onNewDescendant(Consumer<ProcessKey> listener);
 
-    /** Timeout for the homecomings that {@link #close} waits for, in milliseconds. */
-    long HOMECOMING_TIMEOUT_MILLIS = 30_000;
-
     /**
-     * Stops the engine. Brings this node's own processes home, unless the settings let them stay away. Sends guests
-     * home where this is possible, and ends the other guests. Waits at most 30 s ({@link #HOMECOMING_TIMEOUT_MILLIS})
-     * for these moves.
+     * Sends the guests home, and stops the engine. Ends guests that cannot leave within 5 min.
+     *
+     * @param ownStayAway whether this node's own processes stay on their hosts for the next runtime; otherwise they
+     *     come home
      */
-    @Override
-    void close();
+    void stop(boolean ownStayAway);
 }

@@ -19,8 +19,6 @@ import org.fulcrum.runtime.platform.KernelFeature;
  * @param cpu processor features of this node that programs may choose to use
  * @param kernelHide kernel features that count as missing, even if the kernel has them
  * @param warmUp whether the engine moves a small test program when it starts, so that the first real move is fast
- * @param leaveProcessesAway whether this node's own processes stay away when the engine is closed; the next runtime
- *     then takes them over
  */
 public record EngineSettings(
         String nodeName,
@@ -32,8 +30,7 @@ public record EngineSettings(
         Path programDirectory,
         CpuFeatures cpu,
         Set<KernelFeature> kernelHide,
-        boolean warmUp,
-        boolean leaveProcessesAway) {
+        boolean warmUp) {
     /** Copies {@code kernelHide}. */
     public EngineSettings {
         kernelHide = Set.copyOf(kernelHide);

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.linux.Signals;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,11 +42,11 @@ public final class FaultPoints {
             if (Files.exists(file)) {
                 String action = Files.readString(file).strip();
                 Files.delete(file);
-                LOG.warn("fault point {}: {}", point, action);
+                LOG.warn(LogEvent.FAULT_INJECTED, "fault point {}: {}", point, action);
                 carryOut(action);
             }
         } catch (IOException e) {
-            LOG.warn("fault point {}: {}", point, e.getMessage());
+            LOG.warn(LogEvent.FAULT_INJECTED, "fault point {}: {}", point, e.getMessage());
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,10 +28,10 @@ final class HostEvents implements HostLink.Events {
                 return; // the process is already moving; if that move fails, this event is reported again
             }
             p.recordHomecoming(cause);
-            LOG.info("{} comes home: {}", p.key(), cause);
+            LOG.info(LogEvent.MOVE_DECIDED, "{} comes home: {}", p.key(), cause);
             CompletableFuture<MoveResult> coming = bringHome.apply(p.pid());
             if (coming.isDone()) {
-                LOG.info("{}: {}", p.key(), coming.join().describe());
+                LOG.info(LogEvent.MOVE_FAILED, "{}: {}", p.key(), coming.join().describe());
             }
         });
     }
@@ -58,6 +59,7 @@ final class HostEvents implements HostLink.Events {
                 processes.markLost(p, link.node(), cause);
             } else {
                 LOG.info(
+                        LogEvent.HOST_DISCONNECTED,
                         "{}: lost the connection to {} during a move ({}); the move continues if possible",
                         p.key(),
                         link.node(),

@@ -23,6 +23,7 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.Takeover;
 import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.HomeProcess;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
@@ -207,11 +208,15 @@ final class Journal {
             if (valid && kind.isPresent()) {
                 return new ProcessTerms(kind.get(), words[1].equals("on"), words[2].equals("on"));
             }
-            LOG.error("ignoring the damaged file {}; process {} moves only on request", file, pid);
+            LOG.error(LogEvent.FILE_ERROR, "ignoring the damaged file {}; process {} moves only on request", file, pid);
         } catch (NoSuchFileException none) {
             return ProcessTerms.DEFAULT;
         } catch (IOException unreadable) {
-            LOG.error("cannot read the terms of process {}; it moves only on request: {}", pid, unreadable.toString());
+            LOG.error(
+                    LogEvent.FILE_ERROR,
+                    "cannot read the terms of process {}; it moves only on request: {}",
+                    pid,
+                    unreadable.toString());
         }
         return ProcessTerms.DEFAULT.with(ProcessTerms.Change.NOT_AUTOMATIC);
     }
@@ -227,7 +232,7 @@ final class Journal {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.warn("cannot delete {}: {}", file, e.getMessage());
+            LOG.warn(LogEvent.FILE_ERROR, "cannot delete {}: {}", file, e.getMessage());
         }
     }
 
@@ -239,11 +244,11 @@ final class Journal {
                 try {
                     entries.add(decode(Files.readAllBytes(file)));
                 } catch (IOException e) {
-                    LOG.error("skipping the unreadable journal file {}: {}", file, e.getMessage());
+                    LOG.error(LogEvent.FILE_ERROR, "skipping the unreadable journal file {}: {}", file, e.getMessage());
                 }
             }
         } catch (IOException e) {
-            LOG.error("cannot list the journal directory {}: {}", directory, e.getMessage());
+            LOG.error(LogEvent.FILE_ERROR, "cannot list the journal directory {}: {}", directory, e.getMessage());
         }
         return entries;
     }

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveOrder;
@@ -28,6 +28,7 @@ import org.fulcrum.runtime.linux.KernelFeatures;
 import org.fulcrum.runtime.linux.NativePrograms;
 import org.fulcrum.runtime.linux.UserFiles;
 import org.fulcrum.runtime.linux.measure.NodeMemory;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
@@ -58,6 +59,7 @@ public final class LiveEngine implements Engine {
     private final PostOffice postOffice;
     private final ManagedProcesses processes;
     private final HostEvents hostEvents;
+    private final EngineStop engineStop;
     private final Examination examination;
     private final ConcurrentLinkedDeque<MoveProgress> activities = new ConcurrentLinkedDeque<>();
     private final AtomicLong moveIds = new AtomicLong();
@@ -82,7 +84,9 @@ public final class LiveEngine implements Engine {
         context = new MoveContext(journal, new FaultPoints(settings.runDirectory()), mailboxes, hashes, server);
         processes = new ManagedProcesses(
                 settings.nodeName(), journal, mailboxes, this::notifyListener, key -> descendantListener.accept(key));
-        hostEvents = new HostEvents(processes, pid -> move(pid, settings.nodeName(), MoveOrder.PLAIN));
+        IntFunction<CompletableFuture<MoveResult>> bringHome = pid -> move(pid, settings.nodeName(), MoveOrder.PLAIN);
+        engineStop = new EngineStop(processes, guestBodies, bringHome);
+        hostEvents = new HostEvents(processes, bringHome);
         new Recovery(context, processes, hostEvents).run();
         postOffice = new PostOffice(
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
@@ -207,7 +211,7 @@ public final class LiveEngine implements Engine {
             if (privileged && mustLeave && process.away() != null && !node.equals(settings.nodeName())) {
                 return move(pid, settings.nodeName(), order); // only an administrator may choose another host
             }
-            process.beginMove(node);
+            engineStop.beginMove(process, node);
             process.setPrivilegedAtOrder(privileged);
         } catch (OperatorException e) {
             return refused(e.code(), String.valueOf(e.getMessage()));
@@ -228,7 +232,12 @@ public final class LiveEngine implements Engine {
             if (outcome instanceof MoveResult.Moved moved) {
                 pauseEstimate.addMove(moved.cost().bytes(), moved.cost().frozenMillis());
             }
-            LOG.info("{} -> {}: {}", moving.key(), node, outcome.describe());
+            LOG.info(
+                    outcome.succeeded() ? LogEvent.MOVE_DONE : LogEvent.MOVE_FAILED,
+                    "{} -> {}: {}",
+                    moving.key(),
+                    node,
+                    outcome.describe());
             result.complete(outcome);
         });
         return result;
@@ -249,7 +258,7 @@ public final class LiveEngine implements Engine {
             process.endMove();
             return new MoveResult.Refused(List.of(Reason.blocker(e.code(), String.valueOf(e.getMessage()))));
         } catch (RuntimeException e) {
-            LOG.warn("moving {} failed", process.key(), e);
+            LOG.warn(LogEvent.INTERNAL_ERROR, "moving {} failed", process.key(), e);
             process.endMove();
             return new MoveResult.RolledBack(Reason.blocker("internal", String.valueOf(e.getMessage())));
         }
@@ -339,24 +348,10 @@ public final class LiveEngine implements Engine {
     }
 
     @Override
-    public void close() {
+    public void stop(boolean ownStayAway) {
         warmUp.ifPresent(WarmUp::close);
-        guestBodies.sendAllHome("the host is shutting down");
-        List<CompletableFuture<MoveResult>> homecomings = processes.all().stream()
-                .filter(p -> p.state() == State.AWAY && !settings.leaveProcessesAway())
-                .map(p -> move(p.pid(), settings.nodeName(), MoveOrder.PLAIN))
-                .toList();
-        long deadline = System.nanoTime() + HOMECOMING_TIMEOUT_MILLIS * 1_000_000;
-        try {
-            CompletableFuture.allOf(homecomings.toArray(CompletableFuture<?>[]::new))
-                    .completeOnTimeout(null, HOMECOMING_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                    .join();
-            while (!guestBodies.guests().isEmpty() && System.nanoTime() - deadline < 0) {
-                Thread.sleep(20);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        admission.setGuestRefusal(Optional.of(settings.nodeName() + " is stopping"));
+        engineStop.run(ownStayAway);
         processes.close();
         postOffice.close();
         server.close();

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
 import org.fulcrum.runtime.linux.Privileges;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.Signals;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -226,7 +227,7 @@ final class ManagedProcesses implements AutoCloseable {
         if (process.state() == State.LOST) {
             return;
         }
-        LOG.error("{} is lost; it was on {}: {}", process.key(), node, cause);
+        LOG.error(LogEvent.PROGRAM_LOST, "{} is lost; it was on {}: {}", process.key(), node, cause);
         process.markLost();
         journal.forget(process.pid());
         ManagedProcess.Away away = process.away();

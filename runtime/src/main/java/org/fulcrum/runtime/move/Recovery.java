@@ -15,6 +15,7 @@ import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.ReadLeases;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -77,7 +78,7 @@ final class Recovery {
 
     private void takeOver(Journal.Entry entry, Takeover action) {
         if (action == Takeover.FORGET) {
-            LOG.warn("process {} ended while this node's runtime was down", entry.pid());
+            LOG.warn(LogEvent.PROGRAM_ENDED, "process {} ended while this node's runtime was down", entry.pid());
             journal.forget(entry.pid());
             return;
         }
@@ -89,7 +90,10 @@ final class Recovery {
                     HomeProcess.restore(entry.image(), journal.crashRecord(process, entry.epoch()));
                     mailboxes.unseal(process.key(), process.uid()); // after an interrupted move away from home
                     mailboxes.showMailbox(process.key(), process.uid()); // after a move home that was already committed
-                    LOG.warn("{}: move interrupted by a restart of the runtime; continuing at home", process.key());
+                    LOG.warn(
+                            LogEvent.PROGRAM_RECOVERED,
+                            "{}: move interrupted by a restart of the runtime; continuing at home",
+                            process.key());
                 }
                 case ASK_HOST -> reattach(process, entry, Objects.requireNonNull(entry.away()));
             }
@@ -97,7 +101,11 @@ final class Recovery {
         } catch (IOException e) {
             processes.markLost(process, entry.node(process.key().home()), String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
-            LOG.error("cannot take over {} after a restart of this node's runtime", process.key(), e);
+            LOG.error(
+                    LogEvent.PROGRAM_LOST,
+                    "cannot take over {} after a restart of this node's runtime",
+                    process.key(),
+                    e);
         }
     }
 
@@ -129,7 +137,8 @@ final class Recovery {
             away.thaw();
         }
         preventWrites(process, link);
-        LOG.warn(
+        LOG.info(
+                LogEvent.PROGRAM_RECOVERED,
                 "{}: reconnected to the body on {}; its calls waited while this node's runtime was down",
                 process.key(),
                 location.node());

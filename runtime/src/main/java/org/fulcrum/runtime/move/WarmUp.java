@@ -18,6 +18,7 @@ import org.fulcrum.runtime.linux.Idler;
 import org.fulcrum.runtime.linux.Niceness;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.measure.NodeMemory;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Credentials;
@@ -87,6 +88,7 @@ final class WarmUp implements AutoCloseable {
                 rounds++;
             }
             LOG.info(
+                    LogEvent.NODE_WARM_UP,
                     "warm-up: {} rounds in {} ms; pause of a small program: {} ms in the first move, {} ms in the last",
                     rounds,
                     millisSince(startNanos),
@@ -94,7 +96,10 @@ final class WarmUp implements AutoCloseable {
                     Math.round(loopback.lastMillis));
         } catch (IOException | ResidencyMachine.OrderRefusedException | RuntimeException failed) {
             if (!stopped) {
-                LOG.warn("warm-up: ended early, the first move will take longer: {}", failed.getMessage());
+                LOG.warn(
+                        LogEvent.NODE_WARM_UP,
+                        "warm-up: ended early, the first move will take longer: {}",
+                        failed.getMessage());
             }
         }
         System.gc(); // returns the memory that the warm-up used to the system
@@ -125,7 +130,6 @@ final class WarmUp implements AutoCloseable {
                 runDirectory,
                 CpuFeatures.NONE,
                 Set.of(),
-                false,
                 false);
         private final MoveContext context =
                 new MoveContext(new Journal(runDirectory), new FaultPoints(runDirectory), mailboxes, hashes, server);

@@ -6,14 +6,17 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import org.fulcrum.runtime.linux.Niceness;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.cli.ExitStatus;
 import org.fulcrum.runtime.node.cli.NodeRunner;
 import org.fulcrum.runtime.node.config.ConfigException;
-import org.fulcrum.runtime.node.config.ConfigFile;
+import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.config.ProgramDirectory;
 import org.fulcrum.runtime.node.config.StartCheck;
+import org.fulcrum.runtime.node.service.RestartSignal;
+import org.fulcrum.runtime.node.service.ServiceState;
 import org.fulcrum.runtime.security.Credentials;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,20 +36,25 @@ public final class Main {
 
     private static int runNode(NodeRunner.NodeOptions options, PrintWriter out, PrintWriter err) {
         try {
-            NodeConfig config = ConfigFile.read(options.config());
+            LiveConfig liveConfig = LiveConfig.read(options.config());
+            NodeConfig config = liveConfig.current();
             if (options.check()) {
                 return StartCheck.run(config, out);
             }
+            ProgramDirectory.useForLibraries(config); // before the first log entry, which can need JNA
             Credentials credentials = credentials(options.config(), config);
-            ProgramDirectory.useForLibraries(config);
             if (!config.observer() && !Niceness.raiseRuntime()) {
                 LoggerFactory.getLogger(Main.class)
                         .info(
+                                LogEvent.NODE_LIMITED,
                                 "cannot raise the runtime's priority without CAP_SYS_NICE; moves take longer on a crowded node");
             }
-            Node node = Node.start(config, credentials, Wiring::startEngine);
+            CountDownLatch restart = RestartSignal.listen();
+            Node node = Node.start(liveConfig, credentials, Wiring::startEngine);
             stopOnSignal(node);
-            new CountDownLatch(1).await();
+            ServiceState.ready("node " + config.name() + " of cluster " + config.cluster());
+            restart.await();
+            node.prepareRestart();
             return ExitStatus.DONE;
         } catch (ConfigException wrong) {
             return printError(err, ExitStatus.CONFIG, String.valueOf(wrong.getMessage()));
@@ -67,15 +75,20 @@ public final class Main {
         }
         Logger log = LoggerFactory.getLogger(Main.class);
         if (!credentials.enabled()) {
-            log.warn("security is off: anybody who reaches the ports of this node can command it as root");
+            log.warn(
+                    LogEvent.SECURITY_OFF,
+                    "security is off: anybody who reaches the ports of this node can command it as root");
         } else if (config.security().availableKeys().isEmpty()) {
-            log.info("listening on loopback only, because there is no key; for a cluster, run `fulcrum key new`");
+            log.info(
+                    LogEvent.NODE_LIMITED,
+                    "listening on loopback only, because there is no key; for a cluster, run `fulcrum key new`");
         }
         return credentials;
     }
 
     /**
-     * Stops the node when the JVM gets SIGTERM. The exit status is then 0 for success, and not 143 as usual for a JVM.
+     * Stops the node when the JVM exits or gets SIGTERM. The exit status is then 0 for success, and not 143 as usual
+     * for a JVM.
      */
     private static void stopOnSignal(Node node) {
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {

@@ -5,14 +5,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.cluster.NodeRequests;
 import org.fulcrum.runtime.cluster.RequestServer;
+import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.linux.measure.CgroupNodeProbe;
 import org.fulcrum.runtime.linux.measure.ProcProcessProbe;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.access.AuditLog;
 import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.access.SystemAccounts;
+import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.FramedRequests;
@@ -26,6 +30,7 @@ import org.fulcrum.runtime.node.report.CpuSpeedMonitor;
 import org.fulcrum.runtime.node.report.DecisionLog;
 import org.fulcrum.runtime.node.report.ReportAssembly;
 import org.fulcrum.runtime.node.requests.LocalVerbs;
+import org.fulcrum.runtime.node.service.ServiceState;
 import org.fulcrum.runtime.node.socket.LocalServer;
 import org.fulcrum.runtime.scheduling.AvailabilityFile;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
@@ -54,22 +59,24 @@ import org.slf4j.LoggerFactory;
  */
 public final class Node implements AutoCloseable {
     /** Max time for moving guests to other nodes when the node stops, milliseconds. */
-    public static final long GUEST_MOVE_MILLIS = 30_000;
+    private static final long GUEST_MOVE_MILLIS = 600_000;
 
     /**
      * Max duration of a stop, milliseconds. During this time, guests move to other nodes, own processes come home, and
      * the node leaves the cluster.
      */
-    public static final long STOP_MILLIS = GUEST_MOVE_MILLIS + Engine.HOMECOMING_TIMEOUT_MILLIS + 10_000;
+    private static final long STOP_MILLIS = 3_600_000;
 
     private static final Duration STOP_LOG_INTERVAL = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private final NodeConfig config;
+    private final LiveConfig liveConfig;
     private final Membership membership;
     private final Optional<EngineParts> working;
     private final LocalServer server;
+    private volatile boolean restarting;
 
     /**
      * The additional parts of a node that runs processes.
@@ -83,26 +90,30 @@ public final class Node implements AutoCloseable {
             CpuSpeedMonitor speedMonitor,
             Optional<DecisionLog> decisionLog) {}
 
-    private Node(NodeConfig config, Membership membership, NodeAccess access, Optional<EngineParts> working)
+    private Node(LiveConfig liveConfig, Membership membership, NodeAccess access, Optional<EngineParts> working)
             throws IOException {
-        this.config = config;
+        this.config = liveConfig.current();
+        this.liveConfig = liveConfig;
         this.membership = membership;
         this.working = working;
         this.server = LocalServer.open(
                 config.socketPath(),
                 new LocalVerbs(
                         new ClusterOperator.MemberParts(config.name(), membership, working.map(EngineParts::shared)),
-                        access));
+                        access,
+                        liveConfig));
     }
 
     /**
      * Joins the cluster, starts the engine and opens the local socket, in this order. If a step fails, the parts that
      * are already running are closed.
      */
-    public static Node start(NodeConfig config, Credentials credentials, EngineOpener opener) throws IOException {
+    public static Node start(LiveConfig liveConfig, Credentials credentials, EngineOpener opener) throws IOException {
+        NodeConfig config = liveConfig.current();
         long incarnation = System.currentTimeMillis();
         PolicyKeeper policy = policyKeeper(config);
-        People people = new People(credentials.self(), config.security().roles(), new SystemAccounts()::find);
+        People people = new People(
+                credentials.self(), () -> liveConfig.current().security().roles(), new SystemAccounts()::find);
         credentials.forbid(
                 holder -> !holder.equals(people.self()) && policy.forbidden().contains(holder.name())
                         || !people.isViewer(holder));
@@ -110,14 +121,23 @@ public final class Node implements AutoCloseable {
         Function<ClusterState, NodeAccess> accessOf = state -> new NodeAccess(people, auditLog, state);
         PartnerSites partnerSites =
                 new PartnerSites(config.cluster(), config.partners(), config.acceptsAllSites(), policy::detached);
+        liveConfig.onReload(next -> {
+            policy.setInitial(next.policy());
+            partnerSites.setPartners(next.partners(), next.acceptsAllSites());
+        });
         Membership membership =
                 Membership.join(config.groupSettings(credentials), incarnation, accessOf::apply, policy, partnerSites);
         NodeAccess access = accessOf.apply(membership.clusterState());
         try {
             Node node = config.observer()
-                    ? startObserver(config, membership, incarnation, access)
-                    : working(config, credentials, membership, incarnation, access, opener);
-            LOG.info("node {} is up: cluster {} on {}", config.name(), config.cluster(), node.groupAddress());
+                    ? startObserver(liveConfig, membership, incarnation, access)
+                    : working(liveConfig, credentials, membership, incarnation, access, opener);
+            LOG.info(
+                    LogEvent.NODE_STARTED,
+                    "node {} is up: cluster {} on {}",
+                    config.name(),
+                    config.cluster(),
+                    node.groupAddress());
             return node;
         } catch (IOException | RuntimeException failed) {
             membership.close();
@@ -125,20 +145,23 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private static Node startObserver(NodeConfig config, Membership membership, long incarnation, NodeAccess access)
+    private static Node startObserver(LiveConfig liveConfig, Membership membership, long incarnation, NodeAccess access)
             throws IOException {
+        NodeConfig config = liveConfig.current();
         membership.startHeartbeat(new ObserverReport(config.name(), config.cluster(), incarnation), report -> {});
-        return new Node(config, membership, access, Optional.empty());
+        return new Node(liveConfig, membership, access, Optional.empty());
     }
 
     private static Node working(
-            NodeConfig config,
+            LiveConfig liveConfig,
             Credentials credentials,
             Membership membership,
             long incarnation,
             NodeAccess access,
             EngineOpener opener)
             throws IOException {
+        NodeConfig config = liveConfig.current();
+        Supplier<JobRules> jobRules = () -> liveConfig.current().jobRules();
         NodeRequests requests = membership.controlPlane().requests();
         EngineOpener.RunningEngine opened = opener.open(config, credentials, requests);
         Engine engine = opened.engine();
@@ -168,7 +191,7 @@ public final class Node implements AutoCloseable {
                     membership.clusterState(),
                     nodeDrain,
                     new DrainPreview(inputs, engine, moves),
-                    new JobAdmission(config.name(), config.jobRules(), opened.jobTickets()));
+                    new JobAdmission(config.name(), jobRules, opened.jobTickets()));
             RequestServer requestServer = requests.answerWith(homeRequests, new PolicyCommands(membership));
             engine.setGuestCheck(steering::refusal);
             engine.onChange(changed -> membership.reportUrgently());
@@ -196,18 +219,18 @@ public final class Node implements AutoCloseable {
             nodeDrain.start();
             placement.start();
             FramedRequests.serve(opened.streamPort(), requestServer::serve);
-            ClusterOperator.NodeParts shared = new ClusterOperator.NodeParts(
-                    homeRequests, engine, placement, new JobHosts(inputs), config.jobRules());
+            ClusterOperator.NodeParts shared =
+                    new ClusterOperator.NodeParts(homeRequests, engine, placement, new JobHosts(inputs), jobRules);
             // The local socket opens last. All parts that answer local callers are ready by then.
             return new Node(
-                    config,
+                    liveConfig,
                     membership,
                     access,
                     Optional.of(new EngineParts(shared, requestServer, nodeDrain, speedMonitor, decisionLog)));
         } catch (IOException | RuntimeException failed) {
             decisionLog.ifPresent(DecisionLog::close);
             speedMonitor.close();
-            engine.close();
+            engine.stop(true);
             throw failed;
         }
     }
@@ -228,6 +251,15 @@ public final class Node implements AutoCloseable {
         return membership.controlPlane().groupAddress();
     }
 
+    /** Lets own programs stay on their hosts when the node stops, if the next runtime can take them over. */
+    void prepareRestart() {
+        liveConfig
+                .takeoverRisk()
+                .ifPresentOrElse(
+                        risk -> LOG.warn(LogEvent.NODE_STOPPING, "restarting with a full stop: {}", risk),
+                        () -> restarting = true);
+    }
+
     /** Stops the node. Returns after {@link #STOP_MILLIS} at the latest, even if some part has not stopped. */
     @Override
     public void close() {
@@ -236,10 +268,16 @@ public final class Node implements AutoCloseable {
             long deadline = System.nanoTime() + STOP_MILLIS * 1_000_000;
             while (!closing.join(STOP_LOG_INTERVAL)) {
                 if (System.nanoTime() - deadline >= 0) {
-                    LOG.warn("node {} did not stop within {} ms, not waiting any longer", config.name(), STOP_MILLIS);
+                    LOG.warn(
+                            LogEvent.NODE_STOP_TIMEOUT,
+                            "node {} did not stop within {} ms, not waiting any longer",
+                            config.name(),
+                            STOP_MILLIS);
                     return;
                 }
-                LOG.info("node {} is stopping: {}", config.name(), remainingWork());
+                String work = remainingWork();
+                LOG.info(LogEvent.NODE_STOPPING, "node {} is stopping: {}", config.name(), work);
+                ServiceState.stopping(work);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
@@ -266,15 +304,16 @@ public final class Node implements AutoCloseable {
     }
 
     private void closeAll() {
+        NodeConfig.StopRules rules = liveConfig.current().stopRules();
         working.ifPresent(w -> w.speedMonitor().close());
         working.ifPresent(w -> w.shared().placement().close());
-        working.filter(w -> config.stopRules().guestsMoveToOtherNodes()).ifPresent(w -> moveGuestsAway(w.nodeDrain()));
+        working.filter(w -> rules.guestsMoveToOtherNodes()).ifPresent(w -> moveGuestsAway(w.nodeDrain()));
         working.ifPresent(w -> w.nodeDrain().close());
         server.close();
-        working.ifPresent(w -> w.shared().engine().close());
+        working.ifPresent(w -> w.shared().engine().stop(restarting || rules.ownStayAway()));
         working.ifPresent(w -> w.requestServer().close());
         membership.close();
         working.flatMap(EngineParts::decisionLog).ifPresent(DecisionLog::close);
-        LOG.info("node {} has stopped", config.name());
+        LOG.info(LogEvent.NODE_STOPPED, "node {} has stopped", config.name());
     }
 }

@@ -32,8 +32,7 @@ final class Wiring {
                         programs,
                         cpu,
                         config.kernelHide(),
-                        config.warmUp(),
-                        config.stopRules().ownStayAway()),
+                        config.warmUp()),
                 peers,
                 credentials,
                 config.security().protectsAllStreams());
@@ -42,7 +41,7 @@ final class Wiring {
                     new JobReception(engine.streamServer(), config.bindAddress(), programs, config.socketPath());
             return new EngineOpener.RunningEngine(engine, engine.streamServer(), cpu, jobs::expect);
         } catch (IOException failed) {
-            engine.close();
+            engine.stop(true);
             throw failed;
         }
     }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Properties;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +42,11 @@ public final class AvailabilityFile {
                     List.of());
         } catch (IOException | IllegalArgumentException | DateTimeException unreadable) {
             // The node may have been drained on purpose. So it is safer to accept no processes.
-            LOG.error("cannot read {}; this node accepts no processes until `fulcrum undrain`", file, unreadable);
+            LOG.error(
+                    LogEvent.FILE_ERROR,
+                    "cannot read {}; this node accepts no processes until `fulcrum undrain`",
+                    file,
+                    unreadable);
             return new NodeAvailability(
                     NodeAvailability.State.CORDONED,
                     "its saved availability cannot be read: " + unreadable.getMessage(),

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.DrainSteps;
 import org.fulcrum.runtime.core.balance.ProcessView;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,7 +110,7 @@ public final class NodeDrain implements AutoCloseable {
             throw new OperatorException(
                     "not-kept", "node " + inputs.self() + " cannot save its new availability: " + e.getMessage());
         }
-        LOG.info("{} ordered {}: this node is now {}", by, order, next.describe());
+        LOG.info(LogEvent.NODE_AVAILABILITY, "{} ordered {}: this node is now {}", by, order, next.describe());
         attempts.values().removeIf(attempt -> !attempt.inProgress);
         setAvailability(next);
         return next;
@@ -186,7 +187,12 @@ public final class NodeDrain implements AutoCloseable {
         try {
             check();
         } catch (RuntimeException e) {
-            LOG.error("checking the drain of {} failed, trying again in {} ms", inputs.self(), POLL_INTERVAL_MILLIS, e);
+            LOG.error(
+                    LogEvent.INTERNAL_ERROR,
+                    "checking the drain of {} failed, trying again in {} ms",
+                    inputs.self(),
+                    POLL_INTERVAL_MILLIS,
+                    e);
         }
     }
 
@@ -245,7 +251,7 @@ public final class NodeDrain implements AutoCloseable {
         ProcessKey key = NodeViews.processKey(step.process());
         Attempt attempt = newAttempt(key);
         String why = step.cause().phrase();
-        LOG.info("moving {} to {}: it {}; {}", key, step.to(), why, step.reasons());
+        LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}; {}", key, step.to(), why, step.reasons());
         ProcessView process = NodeViews.processView(key, inputs.site(), 0, step.bytes(), 1, false);
         CompletableFuture<?> unusedEnd = sender.send(process, step.to(), new MoveOrder.Motive(why, 0, 1))
                 .whenComplete((result, failed) -> {

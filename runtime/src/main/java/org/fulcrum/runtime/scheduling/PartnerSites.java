@@ -21,8 +21,8 @@ import org.fulcrum.runtime.core.gossip.MemberTable;
  */
 public final class PartnerSites {
     private final String site;
-    private final List<String> partners;
-    private final boolean acceptsAllSites;
+    private volatile List<String> partners;
+    private volatile boolean acceptsAllSites;
     private final Supplier<Set<String>> detached;
 
     /**
@@ -39,6 +39,12 @@ public final class PartnerSites {
         this.partners = List.copyOf(partners);
         this.acceptsAllSites = acceptsAllSites;
         this.detached = detached;
+    }
+
+    /** Replaces the sites whose guests the node accepts. Guests that are already here stay. */
+    public void setPartners(List<String> newPartners, boolean allSites) {
+        partners = List.copyOf(newPartners);
+        acceptsAllSites = allSites;
     }
 
     /** Returns the local site. */

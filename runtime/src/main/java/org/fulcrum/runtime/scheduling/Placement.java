@@ -26,6 +26,7 @@ import org.fulcrum.runtime.core.balance.Pace;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.Reservation;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,11 @@ public final class Placement implements AutoCloseable {
             return;
         }
         if (!arrivals.offer(new PendingPlacement(key, requested, launcher))) {
-            LOG.warn("{} is not placed and stays at home: {} other programs are already waiting", key, MAX_WAITING);
+            LOG.warn(
+                    LogEvent.PLACEMENT_SKIPPED,
+                    "{} is not placed and stays at home: {} other programs are already waiting",
+                    key,
+                    MAX_WAITING);
         }
     }
 
@@ -145,7 +150,11 @@ public final class Placement implements AutoCloseable {
                 waiting.remove(program);
             }
         } catch (OperatorException | RuntimeException e) {
-            LOG.warn("{} is not placed and keeps running at home: {}", program.key(), String.valueOf(e.getMessage()));
+            LOG.warn(
+                    LogEvent.PLACEMENT_SKIPPED,
+                    "{} is not placed and keeps running at home: {}",
+                    program.key(),
+                    String.valueOf(e.getMessage()));
             waiting.remove(program);
         }
     }
@@ -178,7 +187,7 @@ public final class Placement implements AutoCloseable {
                 inputs.parameters().get());
         String to = choice.node().orElse(inputs.self());
         if (to.equals(inputs.self())) {
-            LOG.info("{} starts at home: {}", program.key(), choice.reason());
+            LOG.info(LogEvent.PLACEMENT_SKIPPED, "{} starts at home: {}", program.key(), choice.reason());
         } else {
             leaving.add(program.key());
             startMove(program, process, to, choice.reason(), pace(candidates, to, process));
@@ -270,7 +279,7 @@ public final class Placement implements AutoCloseable {
 
     private void startMove(PendingPlacement program, ProcessView process, String to, String reason, double pace) {
         String why = "is placed when it starts: " + reason;
-        LOG.info("moving {} to {}: it {}", program.key(), to, why);
+        LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}", program.key(), to, why);
         MoveOrder.Motive motive = new MoveOrder.Motive(why, pace, process.cpuDemand());
         CompletableFuture<?> unusedEnd = sender.send(process, to, motive)
                 .whenComplete((result, failed) -> moveEnded(program, process, to, result, failed));
@@ -289,7 +298,7 @@ public final class Placement implements AutoCloseable {
         String text = result == null ? String.valueOf(failed) : result.describe();
         boolean tryOtherNode = result instanceof MoveResult.Refused refused
                 && refused.reasons().stream().noneMatch(Reservation::dependsOnlyOnProcess);
-        LOG.info("{} is not placed on {}: {}", program.key(), to, text);
+        LOG.info(LogEvent.PLACEMENT_SKIPPED, "{} is not placed on {}: {}", program.key(), to, text);
         if (result instanceof MoveResult.Refused refusal) {
             inputs.estimates().addRefusal(process.id(), to, refusal);
         } else {

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.cluster.ControlMessage.VersionedPolicy;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,10 +47,7 @@ public final class PolicyKeeper {
     public PolicyKeeper(String self, Optional<Path> stateDirectory, Policy initial) {
         this.self = self;
         this.file = stateDirectory.map(directory -> new PropertiesFile(directory, "policy.properties"));
-        this.policy = initial;
-        this.versionedPolicy = new VersionedPolicy(0, "", "", 0, initial.text());
-        this.parameters = initial.parameters();
-        this.detached = initial.detached();
+        apply(initial, new VersionedPolicy(0, "", "", 0, initial.text()));
         file.filter(PropertiesFile::exists).ifPresent(this::read);
     }
 
@@ -63,16 +61,31 @@ public final class PolicyKeeper {
                     Long.parseLong(source.value(properties, "sinceMillis")),
                     source.value(properties, "policy")));
         } catch (IOException | IllegalArgumentException | InvalidLineException damaged) {
-            LOG.error("cannot read {}; using the configured policy until a member sends a newer one", source, damaged);
+            LOG.error(
+                    LogEvent.FILE_ERROR,
+                    "cannot read {}; using the configured policy until a member sends a newer one",
+                    source,
+                    damaged);
         }
     }
 
     private void apply(VersionedPolicy next) throws InvalidLineException {
-        policy = Policy.parse(next.text());
+        apply(Policy.parse(next.text()), next);
+    }
+
+    private void apply(Policy parsed, VersionedPolicy next) {
+        policy = parsed;
         parameters = policy.parameters();
         detached = policy.detached();
         forbidden = policy.forbidden();
         versionedPolicy = next;
+    }
+
+    /** Replaces the configured policy. It applies only until somebody changes the policy of the cluster. */
+    public synchronized void setInitial(Policy initial) {
+        if (versionedPolicy.version() == 0) {
+            apply(initial, new VersionedPolicy(0, "", "", 0, initial.text()));
+        }
     }
 
     /** Returns the current settings of the balance. */
@@ -103,9 +116,10 @@ public final class PolicyKeeper {
             try {
                 apply(received);
                 save();
-                LOG.info("policy received, changed by {}: {}", received.by(), oneLine());
+                LOG.info(LogEvent.POLICY_CHANGED, "policy received, changed by {}: {}", received.by(), oneLine());
             } catch (InvalidLineException unreadable) {
                 LOG.warn(
+                        LogEvent.MESSAGE_DROPPED,
                         "ignoring the policy from {}, because it cannot be read: {}",
                         received.by(),
                         unreadable.getMessage());
@@ -136,7 +150,7 @@ public final class PolicyKeeper {
             throw new OperatorException("bad-policy", String.valueOf(wrong.getMessage()));
         }
         save();
-        LOG.info("policy changed by {}: {}", by, oneLine());
+        LOG.info(LogEvent.POLICY_CHANGED, "policy changed by {}: {}", by, oneLine());
         return snapshot();
     }
 
@@ -184,7 +198,11 @@ public final class PolicyKeeper {
         try {
             file.get().write(properties, "The policy of the cluster; `fulcrum policy` shows and changes it.");
         } catch (IOException failed) {
-            LOG.error("cannot write {}; the policy applies, but will be lost at a restart", file.get(), failed);
+            LOG.error(
+                    LogEvent.FILE_ERROR,
+                    "cannot write {}; the policy applies, but will be lost at a restart",
+                    file.get(),
+                    failed);
         }
     }
 

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.GuestReport;
 import org.fulcrum.runtime.cluster.HomeReport;
 import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.log.LogEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,7 +89,7 @@ public final class SiteDetachment {
         }
         moving.add(process);
         retryAtMillis.put(process, now + RETRY_MILLIS);
-        LOG.info("moving {} to its home node, because a site was detached", process);
+        LOG.info(LogEvent.MOVE_DECIDED, "moving {} to its home node, because a site was detached", process);
         CompletableFuture<?> unusedEnd = moves.move(process, process.home(), MoveOrder.automatic(MOTIVE))
                 .whenComplete((result, failed) -> moveEnded(process, result, failed));
     }
@@ -97,7 +98,7 @@ public final class SiteDetachment {
         moving.remove(process);
         if (!(result instanceof MoveResult.Moved) && !(result instanceof MoveResult.Ended)) {
             String why = result == null ? String.valueOf(failed) : result.describe();
-            LOG.warn("{} could not move to its home node, will try again: {}", process, why);
+            LOG.warn(LogEvent.MOVE_FAILED, "{} could not move to its home node, will try again: {}", process, why);
         }
     }
 

@@ -25,6 +25,7 @@ import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.SiteRules;
 import org.fulcrum.runtime.core.balance.Situation;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Reservation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -164,7 +165,13 @@ public final class Steering {
             case PRIORITY, MEMORY, OVERDUE, DRAIN -> false;
         };
         String why = describe(decision);
-        LOG.info("moving {} to {}: it {}; {}", process.id(), decision.to(), why, decision.reasons());
+        LOG.info(
+                LogEvent.MOVE_DECIDED,
+                "moving {} to {}: it {}; {}",
+                process.id(),
+                decision.to(),
+                why,
+                decision.reasons());
         leaving.put(decision.process(), process);
         MoveOrder.Motive motive = new MoveOrder.Motive(why, forItsGain ? decision.paceThere() : 0, process.cpuDemand());
         CompletableFuture<?> unusedEnd = sender.send(process, decision.to(), motive)

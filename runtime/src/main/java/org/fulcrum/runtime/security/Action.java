@@ -18,6 +18,7 @@ public enum Action {
     POLICY(Role.ADMIN, "change the policy of the cluster"),
     SITE(Role.ADMIN, "detach a site or attach it again"),
     KEY(Role.ADMIN, "forbid or allow a node or person"),
+    RELOAD(Role.ADMIN, "reload the configuration of a node"),
     /** A step of a move or of a message between two nodes. */
     NODE_REQUEST(Role.ADMIN, "send the requests of nodes");
 

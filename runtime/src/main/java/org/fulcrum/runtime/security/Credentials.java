@@ -27,6 +27,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import org.fulcrum.runtime.log.LogEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,7 +125,7 @@ public final class Credentials {
             try {
                 refresh();
             } catch (IOException | IllegalStateException unusable) {
-                LOG.warn("keeping the previous keys: {}", unusable.getMessage());
+                LOG.warn(LogEvent.KEYS_REJECTED, "keeping the previous keys: {}", unusable.getMessage());
             } finally {
                 refreshing.unlock();
             }
@@ -143,7 +144,10 @@ public final class Credentials {
             stamp = latest;
             KeyLoader.Keys keys = loader.load();
             use(keys);
-            LOG.info("keys reloaded; their fingerprint is {}", Trust.fingerprint(keys.authorities()));
+            LOG.info(
+                    LogEvent.KEYS_RELOADED,
+                    "keys reloaded; their fingerprint is {}",
+                    Trust.fingerprint(keys.authorities()));
         } else if (hasPassed(RENEWAL_INTERVAL, active.since())) {
             use(active.keys());
         }

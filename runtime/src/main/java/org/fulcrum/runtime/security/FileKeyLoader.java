@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +78,7 @@ record FileKeyLoader(KeySource source, Identity self, Optional<Path> sitesDirect
             try {
                 sites.put(site, authorities(file));
             } catch (IOException unusable) {
-                LOG.warn("not trusting site {}: {}", site, unusable.getMessage());
+                LOG.warn(LogEvent.KEYS_REJECTED, "not trusting site {}: {}", site, unusable.getMessage());
             }
         }
         return sites;

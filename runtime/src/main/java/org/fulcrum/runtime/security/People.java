@@ -14,7 +14,8 @@ import java.util.function.Supplier;
  * @param roles the users and groups of each role, see {@link SecuritySettings#roles}
  * @param accounts finds a user by name or number
  */
-public record People(Identity self, Map<Role, List<String>> roles, Function<String, Optional<Account>> accounts) {
+public record People(
+        Identity self, Supplier<Map<Role, List<String>>> roles, Function<String, Optional<Account>> accounts) {
     /** Returns the caller for a user at the local socket. */
     public Caller localUser(int uid) {
         Account account = accountOf(uid);
@@ -72,7 +73,7 @@ public record People(Identity self, Map<Role, List<String>> roles, Function<Stri
     }
 
     private List<String> members(Role role) {
-        return roles.getOrDefault(role, List.of());
+        return roles.get().getOrDefault(role, List.of());
     }
 
     private Account accountOf(int uid) {

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.wire;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +26,7 @@ public final class RefusalLog {
         long now = System.nanoTime();
         loggedAtNanos.values().removeIf(at -> now - at > PERIOD_NANOS);
         if (loggedAtNanos.size() < MAX_LINES && loggedAtNanos.putIfAbsent(address + " " + cause, now) == null) {
-            LOG.warn("{}: refused a connection with {}: {}", port, address, cause);
+            LOG.warn(LogEvent.CONNECTION_REFUSED, "{}: refused a connection with {}: {}", port, address, cause);
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.StreamSocket;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.Tickets.Ticket;
@@ -141,7 +142,10 @@ public final class StreamServer implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("stream").start(() -> handle(socket, address));
             } catch (IOException e) {
                 if (!closed) {
-                    LOG.warn("stream port: cannot accept a connection, retrying: {}", e.getMessage());
+                    LOG.warn(
+                            LogEvent.NETWORK_ERROR,
+                            "stream port: cannot accept a connection, retrying: {}",
+                            e.getMessage());
                     pause();
                 }
             }
@@ -175,7 +179,7 @@ public final class StreamServer implements AutoCloseable {
         try {
             acceptor.opened(stream);
         } catch (IOException e) {
-            LOG.warn("stream port: connection closed: {}", e.getMessage());
+            LOG.warn(LogEvent.NETWORK_ERROR, "stream port: connection closed: {}", e.getMessage());
             stream.close();
         }
     }

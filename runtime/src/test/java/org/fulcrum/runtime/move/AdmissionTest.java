@@ -48,7 +48,6 @@ class AdmissionTest {
                 Path.of("/nonexistent"),
                 CpuFeatures.of(List.of("avx")),
                 Set.of(),
-                false,
                 false);
         admission = new Admission(settings, host, server::port, available::get);
     }

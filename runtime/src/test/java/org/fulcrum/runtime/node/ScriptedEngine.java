@@ -249,7 +249,7 @@ public final class ScriptedEngine implements Engine {
     }
 
     @Override
-    public void close() {
+    public void stop(boolean ownStayAway) {
         closed = true;
     }
 }

@@ -24,6 +24,7 @@ import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.node.cli.CommandTree;
+import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.KeySource;
@@ -114,14 +115,20 @@ public final class SmallCluster implements AutoCloseable {
                         false,
                         Map.of(Role.ADMIN, List.of(System.getProperty("user.name"))),
                         Optional.empty()));
-        Node node = Node.start(config, config.credentials(), (c, credentials, peers) -> {
-            ScriptedEngine engine = new ScriptedEngine(name, uid, peers);
-            engines.put(name, engine);
-            StreamServer port = new StreamServer(InetAddress.getLoopbackAddress(), 0, credentials);
-            ports.put(name, port);
-            return new EngineOpener.RunningEngine(
-                    engine, port, CpuFeatures.of(List.of("avx2")), owner -> new JobTicket("127.0.0.1", 7801, ""));
-        });
+        Node node = Node.start(
+                new LiveConfig(directory.resolve(name + ".properties"), Map.of(), config),
+                config.credentials(),
+                (c, credentials, peers) -> {
+                    ScriptedEngine engine = new ScriptedEngine(name, uid, peers);
+                    engines.put(name, engine);
+                    StreamServer port = new StreamServer(InetAddress.getLoopbackAddress(), 0, credentials);
+                    ports.put(name, port);
+                    return new EngineOpener.RunningEngine(
+                            engine,
+                            port,
+                            CpuFeatures.of(List.of("avx2")),
+                            owner -> new JobTicket("127.0.0.1", 7801, ""));
+                });
         nodes.put(name, node);
         if (seeds.isEmpty()) {
             seeds.add(seed(node));

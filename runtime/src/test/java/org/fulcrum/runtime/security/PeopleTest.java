@@ -25,7 +25,7 @@ class PeopleTest {
 
     private final People people = new People(
             Identity.node("a", "n1"),
-            Map.of(Role.ADMIN, List.of("@wheel"), Role.OPERATOR, List.of("olga"), Role.VIEWER, List.of("@staff")),
+            () -> Map.of(Role.ADMIN, List.of("@wheel"), Role.OPERATOR, List.of("olga"), Role.VIEWER, List.of("@staff")),
             user -> ACCOUNTS.stream()
                     .filter(a -> user.equals(a.name()) || user.equals(String.valueOf(a.uid())))
                     .findFirst());

@@ -4,6 +4,7 @@ import java.lang.ref.Cleaner;
 import java.security.Provider;
 import java.security.Security;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.LoggerFactory;
 
 /** Offers the algorithms of this package to the JDK. For keys and parameters that they reject, the JDK uses its own. */
@@ -42,7 +43,10 @@ public final class LibCryptoProvider extends Provider {
             Security.insertProviderAt(new LibCryptoProvider(), 1);
         } catch (UnsatisfiedLinkError e) {
             LoggerFactory.getLogger(LibCryptoProvider.class)
-                    .warn("cannot load {}, so encrypted streams are slow; install OpenSSL 3", LibCrypto.LIBRARY);
+                    .warn(
+                            LogEvent.NODE_LIMITED,
+                            "cannot load {}, so encrypted streams are slow; install OpenSSL 3",
+                            LibCrypto.LIBRARY);
         }
     }
 }

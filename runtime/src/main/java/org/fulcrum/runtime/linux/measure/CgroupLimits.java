@@ -2,7 +2,6 @@ package org.fulcrum.runtime.linux.measure;
 
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -18,6 +17,9 @@ final class CgroupLimits {
     private final CgroupDirectories directories;
     private final Path pressureFallback;
 
+    /** The innermost group that is no unit of systemd. The unit of a runtime lacks the programs that users start. */
+    private final Optional<Path> nodeGroup;
+
     /** Memory limit and memory usage of a group, in bytes. */
     record Memory(long limitBytes, long usedBytes) {}
 
@@ -32,6 +34,9 @@ final class CgroupLimits {
     CgroupLimits(CgroupDirectories directories, Path pressureFallback) {
         this.directories = directories;
         this.pressureFallback = pressureFallback;
+        nodeGroup = directories.unified().stream()
+                .filter(group -> !group.toString().matches(".*\\.(service|scope|slice)"))
+                .findFirst();
     }
 
     /** Returns the number of processors that the groups allow; empty if there is no limit. */
@@ -84,11 +89,7 @@ final class CgroupLimits {
      * kernel's pressure stall information (PSI). Uses the node's own group if possible, else the whole machine.
      */
     OptionalLong memoryStallMicros() {
-        List<Path> groups = directories.unified();
-        OptionalLong own = groups.isEmpty()
-                ? OptionalLong.empty()
-                : KernelText.someTotal(KernelFiles.read(groups.getFirst().resolve("memory.pressure")));
-        return own.isPresent() ? own : KernelText.someTotal(KernelFiles.read(pressureFallback.resolve("memory")));
+        return KernelText.someTotal(pressure("memory"));
     }
 
     /**
@@ -96,13 +97,13 @@ final class CgroupLimits {
      * the node's own group if possible, else the whole machine.
      */
     double pressurePercent(String resource) {
-        List<Path> groups = directories.unified();
-        OptionalDouble own = groups.isEmpty()
-                ? OptionalDouble.empty()
-                : KernelText.someAvg10(KernelFiles.read(groups.getFirst().resolve(resource + ".pressure")));
-        return own.isPresent()
-                ? own.getAsDouble()
-                : KernelText.someAvg10(KernelFiles.read(pressureFallback.resolve(resource)))
-                        .orElse(-1);
+        return KernelText.someAvg10(pressure(resource)).orElse(-1);
+    }
+
+    private String pressure(String resource) {
+        return nodeGroup
+                .map(group -> KernelFiles.read(group.resolve(resource + ".pressure")))
+                .filter(text -> !text.isEmpty())
+                .orElseGet(() -> KernelFiles.read(pressureFallback.resolve(resource)));
     }
 }

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
@@ -88,11 +89,15 @@ public final class AuditLog {
         event.addProperty("code", shortened(outcome.code()));
         event.addProperty("message", shortened(outcome.message()));
         String line = PlainText.ofJson(event.toString());
-        LOG.info("{}", line);
+        LOG.info(LogEvent.AUDIT, "{}", line);
         try {
             append(line);
         } catch (IOException failed) {
-            LOG.error("cannot write {}, so the event is only in this log: {}", file, failed.toString());
+            LOG.error(
+                    LogEvent.FILE_ERROR,
+                    "cannot write {}, so the event is only in this log: {}",
+                    file,
+                    failed.toString());
         }
     }
 

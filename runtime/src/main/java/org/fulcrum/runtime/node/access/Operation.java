@@ -22,7 +22,8 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
         return new Operation(action, home, pid > 0 ? Optional.of(new ProcessKey(home, pid)) : Optional.empty(), detail);
     }
 
-    private static Operation on(Action action, String node, String detail) {
+    /** Returns an operation on a node. */
+    public static Operation on(Action action, String node, String detail) {
         return new Operation(action, node, Optional.empty(), detail);
     }
 

@@ -13,6 +13,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.linux.ChildProcesses;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.Account;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,7 +62,11 @@ public final class SystemAccounts {
         try {
             return ask(user);
         } catch (IOException | InterruptedException failed) {
-            LOG.warn("cannot look up user {}, trying again in 60 s: {}", user, failed.getMessage());
+            LOG.warn(
+                    LogEvent.ACCOUNT_LOOKUP_FAILED,
+                    "cannot look up user {}, trying again in 60 s: {}",
+                    user,
+                    failed.getMessage());
             return last == null ? Optional.empty() : last.answer().getNow(Optional.empty());
         }
     }

@@ -47,6 +47,7 @@ public final class CommandTree {
         Map<String, Supplier<Object>> verbs = new LinkedHashMap<>();
         verbs.put("node", () -> new NodeVerb(runner));
         verbs.put("join", JoinVerb::new);
+        verbs.put("reload", ReloadVerb::new);
         verbs.put("run", () -> passingOptionsOn(new RunVerb()));
         verbs.put("mpirun", () -> passingOptionsOn(new MpirunVerb()));
         verbs.put("ps", PsVerb::new);

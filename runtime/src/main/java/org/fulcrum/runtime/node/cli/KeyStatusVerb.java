@@ -26,9 +26,6 @@ final class KeyStatusVerb extends Verb {
     }
 
     static String forbiddenLine(JsonElement names) {
-        List<String> words = names.getAsJsonArray().asList().stream()
-                .map(JsonElement::getAsString)
-                .toList();
-        return "forbidden: " + (words.isEmpty() ? "none" : String.join(", ", words));
+        return "forbidden: " + Tables.words(names);
     }
 }

@@ -238,4 +238,12 @@ final class Tables {
     static double doubleValue(JsonObject object, String name) {
         return object.get(name).getAsDouble();
     }
+
+    /** Returns the texts of an array, separated by commas, or "none". */
+    static String words(JsonElement array) {
+        List<String> words = array.getAsJsonArray().asList().stream()
+                .map(JsonElement::getAsString)
+                .toList();
+        return words.isEmpty() ? "none" : String.join(", ", words);
+    }
 }

@@ -19,6 +19,7 @@ import java.util.OptionalDouble;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeature;
 import org.fulcrum.runtime.abi.CpuFeatures;
@@ -90,8 +91,13 @@ public final class ConfigFile {
 
     /** Reads and checks the file. */
     public static NodeConfig read(Path file) throws ConfigException {
+        return open(file).config();
+    }
+
+    /** Reads the file without checking it. */
+    static ConfigFile open(Path file) throws ConfigException {
         try {
-            return parse(file, TextFile.read(file));
+            return of(file, TextFile.read(file));
         } catch (IOException unreadable) {
             throw new ConfigException(file, "cannot be read: " + unreadable);
         }
@@ -99,16 +105,25 @@ public final class ConfigFile {
 
     /** Checks a text that is, or will become, the content of the file. */
     public static NodeConfig parse(Path file, String text) throws ConfigException {
+        return of(file, text).config();
+    }
+
+    private static ConfigFile of(Path file, String text) throws ConfigException {
         Properties properties = new Properties();
         try (Reader reader = new StringReader(text)) {
             properties.load(reader);
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new ConfigException(file, "cannot be read: " + unreadable);
         }
-        return new ConfigFile(file, properties).config();
+        return new ConfigFile(file, properties);
     }
 
-    private NodeConfig config() throws ConfigException {
+    /** Returns the values of the keys that the file sets. */
+    Map<String, String> values() {
+        return properties.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, key -> value(key, "")));
+    }
+
+    NodeConfig config() throws ConfigException {
         for (String key : properties.stringPropertyNames()) {
             if (!KEYS.contains(key)) {
                 throw new ConfigException(

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.cluster.HomeReport;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,18 +144,26 @@ public final class ClusterState {
 
     private void handle(MemberTable.Effect effect) {
         switch (effect) {
-            case MemberTable.Effect.Appeared e -> LOG.info("{}: member {} appeared", self, e.name());
-            case MemberTable.Effect.Restarted e -> LOG.info("{}: member {} was restarted", self, e.name());
+            case MemberTable.Effect.Appeared e ->
+                LOG.info(LogEvent.MEMBER_APPEARED, "{}: member {} appeared", self, e.name());
+            case MemberTable.Effect.Restarted e ->
+                LOG.info(LogEvent.MEMBER_RESTARTED, "{}: member {} was restarted", self, e.name());
             case MemberTable.Effect.Departed e -> {
-                LOG.info("{}: member {} left the cluster", self, e.name());
+                LOG.info(LogEvent.MEMBER_LEFT, "{}: member {} left the cluster", self, e.name());
                 onMemberRemoved.accept(e.name());
             }
             case MemberTable.Effect.Forgotten e -> {
-                LOG.warn("{}: member {} removed: no news for {} s", self, e.name(), e.silentMillis() / 1000);
+                LOG.warn(
+                        LogEvent.MEMBER_LOST,
+                        "{}: member {} removed: no news for {} s",
+                        self,
+                        e.name(),
+                        e.silentMillis() / 1000);
                 onMemberRemoved.accept(e.name());
             }
             case MemberTable.Effect.HigherIncarnationNeeded e -> {
                 LOG.info(
+                        LogEvent.MEMBER_RESTARTED,
                         "{}: other members have later news of this node, incarnation {}; using a higher one",
                         self,
                         e.incarnation());
@@ -261,7 +270,7 @@ public final class ClusterState {
             try {
                 listener.run();
             } catch (RuntimeException broken) {
-                LOG.error("a snapshot listener failed, it will get the next snapshot", broken);
+                LOG.error(LogEvent.INTERNAL_ERROR, "a snapshot listener failed, it will get the next snapshot", broken);
             }
         }
     }

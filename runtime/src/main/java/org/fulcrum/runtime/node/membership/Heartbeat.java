@@ -12,6 +12,7 @@ import org.fulcrum.runtime.cluster.ControlPlane;
 import org.fulcrum.runtime.cluster.HomeReport;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.scheduling.PolicyKeeper;
 import org.slf4j.Logger;
@@ -95,7 +96,7 @@ public final class Heartbeat implements AutoCloseable {
             try {
                 beat(measure);
             } catch (RuntimeException failed) {
-                LOG.error("heartbeat failed, the next one follows within 2 s", failed);
+                LOG.error(LogEvent.INTERNAL_ERROR, "heartbeat failed, the next one follows within 2 s", failed);
             }
             try {
                 pause(nextMeasure);

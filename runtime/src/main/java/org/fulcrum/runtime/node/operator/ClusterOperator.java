@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
@@ -73,7 +74,11 @@ public final class ClusterOperator implements Operator {
      * @param jobRules settings for jobs with another home node
      */
     public record NodeParts(
-            HomeNodeRequests homeRequests, Engine engine, Placement placement, JobHosts jobHosts, JobRules jobRules) {}
+            HomeNodeRequests homeRequests,
+            Engine engine,
+            Placement placement,
+            JobHosts jobHosts,
+            Supplier<JobRules> jobRules) {}
 
     /** Creates the operator of a caller. {@code view} hides from reports what the caller may not see. */
     public ClusterOperator(Caller caller, UnaryOperator<NodeReport> view, MemberParts member) {

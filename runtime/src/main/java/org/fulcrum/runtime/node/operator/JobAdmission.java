@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.operator;
 
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.JobOwner;
@@ -15,11 +16,11 @@ import org.fulcrum.runtime.job.JobTicket;
  * @param rules settings of this node
  * @param tickets opens the stream port for one job of an owner
  */
-public record JobAdmission(String self, JobRules rules, Function<JobOwner, JobTicket> tickets) {
+public record JobAdmission(String self, Supplier<JobRules> rules, Function<JobOwner, JobTicket> tickets) {
     /** Returns a ticket, or throws the error {@code job-refused} with the reason. */
     JobTicket admit(JobOwner owner, NodeAvailability availability) throws OperatorException {
         Optional<String> refusal =
-                availability.isOpen() ? rules.refusal(owner.uid()) : Optional.of("is cordoned or drained");
+                availability.isOpen() ? rules.get().refusal(owner.uid()) : Optional.of("is cordoned or drained");
         if (refusal.isPresent()) {
             throw new OperatorException("job-refused", self + " " + refusal.get());
         }

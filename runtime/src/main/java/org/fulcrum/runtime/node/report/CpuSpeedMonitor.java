@@ -8,6 +8,7 @@ import org.fulcrum.runtime.linux.measure.CpuInfo;
 import org.fulcrum.runtime.linux.measure.CpuSpeedBenchmark;
 import org.fulcrum.runtime.linux.measure.StolenTime;
 import org.fulcrum.runtime.linux.measure.ThermalSigns;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.config.ProgramDirectory;
 import org.slf4j.Logger;
@@ -82,7 +83,10 @@ public final class CpuSpeedMonitor implements AutoCloseable {
         } catch (InterruptedException stopped) {
             LOG.debug("speed measurement stopped");
         } catch (IOException | RuntimeException | LinkageError failed) {
-            LOG.warn("cannot measure the speed of this node's processors; set `speed` in its configuration", failed);
+            LOG.warn(
+                    LogEvent.NODE_SPEED,
+                    "cannot measure the speed of this node's processors; set `speed` in its configuration",
+                    failed);
         }
     }
 
@@ -94,6 +98,7 @@ public final class CpuSpeedMonitor implements AutoCloseable {
             file.write(loggedSpeed);
         }
         LOG.info(
+                LogEvent.NODE_SPEED,
                 "processor speed {}{}",
                 text(loggedSpeed),
                 stored.isPresent() ? ", as measured at an earlier start" : "");
@@ -141,6 +146,7 @@ public final class CpuSpeedMonitor implements AutoCloseable {
         double currentSpeed = speedWatch.currentSpeed();
         if (currentSpeed * LOG_FACTOR < loggedSpeed) {
             LOG.warn(
+                    LogEvent.NODE_SPEED,
                     "processor speed {}, was {}: the processors are slowed down or shared with others{}",
                     text(currentSpeed),
                     text(loggedSpeed),
@@ -148,7 +154,7 @@ public final class CpuSpeedMonitor implements AutoCloseable {
             return currentSpeed;
         }
         if (currentSpeed > loggedSpeed * LOG_FACTOR) {
-            LOG.info("processor speed {}, was {}", text(currentSpeed), text(loggedSpeed));
+            LOG.info(LogEvent.NODE_SPEED, "processor speed {}, was {}", text(currentSpeed), text(loggedSpeed));
             return currentSpeed;
         }
         return loggedSpeed;

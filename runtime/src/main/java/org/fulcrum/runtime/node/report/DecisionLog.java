@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.Situation;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.scheduling.DecisionListener;
 import org.fulcrum.runtime.sim.Recorder;
@@ -43,7 +44,7 @@ public final class DecisionLog implements DecisionListener, AutoCloseable {
         Path file = config.recordDirectory().get().resolve(config.name() + FILE_SUFFIX);
         try {
             DecisionLog decisionLog = new DecisionLog(new Recorder(file));
-            LOG.info("recording each heartbeat to {}", file);
+            LOG.info(LogEvent.NODE_RECORDING, "recording each heartbeat to {}", file);
             return Optional.of(decisionLog);
         } catch (IOException failed) {
             throw new IOException("record.directory: cannot write " + file + ": " + failed.getMessage(), failed);
@@ -60,7 +61,10 @@ public final class DecisionLog implements DecisionListener, AutoCloseable {
             failing = false;
         } catch (IOException failed) {
             if (!failing) {
-                LOG.warn("recording paused, retrying at each heartbeat: {}", failed.getMessage());
+                LOG.warn(
+                        LogEvent.NODE_RECORDING,
+                        "recording paused, retrying at each heartbeat: {}",
+                        failed.getMessage());
             }
             failing = true;
         }
@@ -72,7 +76,10 @@ public final class DecisionLog implements DecisionListener, AutoCloseable {
         try {
             recorder.close();
         } catch (IOException failed) {
-            LOG.warn("closing the recording failed, its last heartbeats may be missing: {}", failed.getMessage());
+            LOG.warn(
+                    LogEvent.NODE_RECORDING,
+                    "closing the recording failed, its last heartbeats may be missing: {}",
+                    failed.getMessage());
         }
     }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.OptionalDouble;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ final class SpeedFile {
                     && stored.get("version").getAsInt() == version;
             if (!same) {
                 LOG.info(
+                        LogEvent.NODE_SPEED,
                         "speed in {} is for other processors or an older measurement ({}), measuring again",
                         file,
                         stored.get("processor"));
@@ -59,7 +61,11 @@ final class SpeedFile {
             }
             return OptionalDouble.of(speed);
         } catch (IOException | RuntimeException damaged) {
-            LOG.warn("cannot read {}, measuring the speed again: {}", file, String.valueOf(damaged));
+            LOG.warn(
+                    LogEvent.FILE_ERROR,
+                    "cannot read {}, measuring the speed again: {}",
+                    file,
+                    String.valueOf(damaged));
             return OptionalDouble.empty();
         }
     }
@@ -77,6 +83,7 @@ final class SpeedFile {
             Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException unwritable) {
             LOG.warn(
+                    LogEvent.FILE_ERROR,
                     "cannot write {}, the next start will measure the speed again: {}",
                     file,
                     String.valueOf(unwritable));

@@ -36,7 +36,7 @@ sealed interface HomeChoice {
         if (node.isEmpty()) {
             return new ThisNode(false, Optional.empty());
         }
-        boolean bestByDefault = node.get().jobRules().bestHomeByDefault() && !hasOwnPlacement(fields, caller);
+        boolean bestByDefault = node.get().jobRules().get().bestHomeByDefault() && !hasOwnPlacement(fields, caller);
         return switch (fields.optionalText("home").orElse(bestByDefault ? "best" : "here")) {
             case "here" -> new ThisNode(false, Optional.empty());
             case "chosen" -> new ThisNode(true, Optional.empty());

@@ -23,6 +23,7 @@ import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.move.ManagedMarker;
 import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.access.Operation;
+import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.membership.CpuBaseline;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.socket.VerbHandler;
@@ -43,13 +44,15 @@ public final class LocalVerbs implements VerbHandler {
     private final SelfService selfService;
     private final NodeAccess access;
     private final SecurityVerbs securityVerbs;
+    private final ReloadRequest reload;
     private final StartedJobs startedJobs = new StartedJobs();
 
-    public LocalVerbs(ClusterOperator.MemberParts member, NodeAccess access) {
+    public LocalVerbs(ClusterOperator.MemberParts member, NodeAccess access, LiveConfig config) {
         this.member = member;
         this.selfService = new SelfService(member, access);
         this.access = access;
         this.securityVerbs = new SecurityVerbs(member, access.log());
+        this.reload = new ReloadRequest(config, access);
     }
 
     @Override
@@ -73,6 +76,7 @@ public final class LocalVerbs implements VerbHandler {
             case "best-nodes" -> NodeVerbs.bestNodes(member, fields);
             case "site" -> NodeVerbs.site(operator, fields);
             case "policy" -> NodeVerbs.policy(operator, fields);
+            case "reload" -> reload.answer(user);
             case "keys" -> securityVerbs.keys(user);
             case "forbid" -> securityVerbs.forbid(operator, fields);
             case "events" -> securityVerbs.events(user, fields);

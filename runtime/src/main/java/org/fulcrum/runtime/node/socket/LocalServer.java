@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import org.fulcrum.runtime.linux.LocalConnection;
 import org.fulcrum.runtime.linux.LocalSocket;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +58,10 @@ public final class LocalServer implements AutoCloseable {
                 accept(socket.accept(TIMEOUT_MILLIS));
             } catch (IOException | RuntimeException failed) {
                 if (!closed) {
-                    LOG.warn("cannot accept a local caller, trying again in 100 ms: {}", failed.getMessage());
+                    LOG.warn(
+                            LogEvent.NETWORK_ERROR,
+                            "cannot accept a local caller, trying again in 100 ms: {}",
+                            failed.getMessage());
                     pause();
                 }
             }

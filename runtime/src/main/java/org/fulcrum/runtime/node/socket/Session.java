@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.linux.LocalConnection;
 import org.fulcrum.runtime.linux.PeerCredentials;
+import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,9 +33,13 @@ final class Session {
                 line = connection.readLine();
             }
         } catch (IOException ended) {
-            LOG.info("caller {} dropped: {}", connection.peer(), ended.getMessage());
+            LOG.info(LogEvent.REQUEST_REFUSED, "caller {} dropped: {}", connection.peer(), ended.getMessage());
         } catch (RuntimeException failed) {
-            LOG.error("closed the connection of caller {} after an internal error", connection.peer(), failed);
+            LOG.error(
+                    LogEvent.INTERNAL_ERROR,
+                    "closed the connection of caller {} after an internal error",
+                    connection.peer(),
+                    failed);
         }
     }
 
@@ -43,10 +48,15 @@ final class Session {
         try {
             return handler.handle(parse(line), caller, progress -> connection.writeLine(progress.toString()));
         } catch (OperatorException refused) {
-            LOG.info("refused a request of {}: {} ({})", caller, refused.getMessage(), refused.code());
+            LOG.info(
+                    LogEvent.REQUEST_REFUSED,
+                    "refused a request of {}: {} ({})",
+                    caller,
+                    refused.getMessage(),
+                    refused.code());
             return error(refused.code(), String.valueOf(refused.getMessage()));
         } catch (RuntimeException failed) {
-            LOG.error("request of caller {} failed", caller, failed);
+            LOG.error(LogEvent.INTERNAL_ERROR, "request of caller {} failed", caller, failed);
             return error("internal", "internal error in the node, see its log: " + failed);
         }
     }

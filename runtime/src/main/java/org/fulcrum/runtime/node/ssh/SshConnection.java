@@ -24,6 +24,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.socket.ApiJson;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.fulcrum.runtime.node.socket.NoNodeException;
@@ -75,7 +76,7 @@ public final class SshConnection implements Connection {
                 listeners.forEach(listener -> listener.accept(next));
             } catch (OperatorException silent) {
                 if (answered && !closed) {
-                    LOG.warn("no new data, retrying: {}", silent.getMessage());
+                    LOG.warn(LogEvent.NETWORK_ERROR, "no new data, retrying: {}", silent.getMessage());
                 }
                 answered = false;
             }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.platform.ProcessReading;
@@ -92,5 +93,16 @@ class CgroupLimitsTest {
         ProcessReading reading = Objects.requireNonNull(readings.get(self));
         assertTrue(reading.residentBytes() > 1_000_000 && reading.threads() > 1);
         assertTrue(reading.command().contains("java"), reading::command);
+    }
+
+    @Test
+    void serviceReportsThePressureOfTheWholeMachine() throws IOException {
+        Map<String, String> calm = Map.of("memory.pressure", "some avg10=0.00 avg60=0.00 avg300=0.00 total=0\n");
+        List<Path> groups = List.of(
+                createGroup("system.slice/fulcrum.service", calm), createGroup("system.slice", calm), directory);
+        Path machine = createGroup("pressure", Map.of("memory", "some avg10=31.00 avg60=0.00 avg300=0.00 total=77\n"));
+        CgroupLimits limits = new CgroupLimits(new CgroupDirectories(groups, List.of(), List.of()), machine);
+        assertEquals(31, limits.pressurePercent("memory"));
+        assertEquals(OptionalLong.of(77), limits.memoryStallMicros());
     }
 }

@@ -84,7 +84,7 @@ class HomeNodeRequestsTest {
                 clusterState,
                 nodeDrain,
                 new DrainPreview(inputs, engine, unusedMoves),
-                new JobAdmission("n1", JobRules.DEFAULT, owner -> new JobTicket("127.0.0.1", 7801, "")));
+                new JobAdmission("n1", () -> JobRules.DEFAULT, owner -> new JobTicket("127.0.0.1", 7801, "")));
         engine.homes.add(ScriptedEngine.process("n1", 100, OWNER.uid(), "n1", Optional.empty()));
         engine.movesMayEnd.complete(null);
     }

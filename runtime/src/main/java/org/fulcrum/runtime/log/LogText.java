@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node;
+package org.fulcrum.runtime.log;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.pattern.CompositeConverter;

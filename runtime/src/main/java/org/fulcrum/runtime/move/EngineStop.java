@@ -1,0 +1,111 @@
+package org.fulcrum.runtime.move;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.core.residency.ResidencyMachine;
+import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
+import org.fulcrum.runtime.guest.GuestBodies;
+import org.fulcrum.runtime.log.LogEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings a node into a state in which its runtime can end without the loss of a program. Thread-safe. */
+final class EngineStop {
+    private static final Logger LOG = LoggerFactory.getLogger(EngineStop.class);
+
+    /** Failed moves are repeated for this time. A guest waits equally long for a home node that restarts. */
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(5);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    /** Timeout for the last result of a deputy. Sending blocks if the host does not read. */
+    private static final Duration LAST_CALL_TIMEOUT = Duration.ofSeconds(10);
+
+    private enum AllowedMoves {
+        ALL,
+        OF_PROCESSES_AWAY,
+        NONE
+    }
+
+    private final ManagedProcesses processes;
+    private final GuestBodies guests;
+    private final IntFunction<CompletableFuture<MoveResult>> bringHome;
+    private AllowedMoves allowed = AllowedMoves.ALL;
+
+    EngineStop(ManagedProcesses processes, GuestBodies guests, IntFunction<CompletableFuture<MoveResult>> bringHome) {
+        this.processes = processes;
+        this.guests = guests;
+        this.bringHome = bringHome;
+    }
+
+    /** Begins a move, unless it would delay the stop. Synchronized, so that the stop sees each move that has begun. */
+    synchronized void beginMove(ManagedProcess process, String node)
+            throws OperatorException, ResidencyMachine.OrderRefusedException {
+        if (allowed == AllowedMoves.NONE || allowed == AllowedMoves.OF_PROCESSES_AWAY && process.away() == null) {
+            throw new OperatorException("not-now", "the home node of " + process.key() + " is stopping");
+        }
+        process.beginMove(node);
+    }
+
+    private synchronized void allow(AllowedMoves moves) {
+        allowed = moves;
+    }
+
+    /** Returns when the runtime may end. Never cuts a move short, because a large program can take many minutes. */
+    void run(boolean ownStayAway) {
+        allow(AllowedMoves.OF_PROCESSES_AWAY);
+        BooleanSupplier isDone = () -> guests.isEmpty()
+                && (ownStayAway
+                        || own(State.DEPARTING, State.AWAY, State.RETURNING).isEmpty());
+        long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
+        while (!isDone.getAsBoolean() && System.nanoTime() - deadline < 0) {
+            guests.sendAllHome("the host is shutting down");
+            if (!ownStayAway) {
+                for (ManagedProcess process : own(State.AWAY)) {
+                    CompletableFuture<?> unusedEnd = bringHome.apply(process.pid());
+                }
+            }
+            await(isDone, RETRY_INTERVAL);
+        }
+        allow(AllowedMoves.NONE);
+        while (guests.isAnyMoving() || !own(State.DEPARTING, State.RETURNING).isEmpty()) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+        guests.guests()
+                .forEach(guest -> LOG.error(
+                        LogEvent.GUEST_KILLED, "ending guest {}: it could not leave this stopping node", guest.key()));
+        stopDeputyLoops();
+    }
+
+    /** If the runtime ended within a call, the next runtime could not always find out whether the call was executed. */
+    private void stopDeputyLoops() {
+        List<Thread> stops = processes.all().stream()
+                .flatMap(process -> Stream.ofNullable(process.away()))
+                .map(away -> Thread.startVirtualThread(away.loop()::stop))
+                .toList();
+        await(() -> stops.stream().noneMatch(Thread::isAlive), LAST_CALL_TIMEOUT);
+    }
+
+    private List<ManagedProcess> own(State... states) {
+        Set<State> wanted = Set.of(states);
+        return processes.all().stream()
+                .filter(process -> wanted.contains(process.state()))
+                .toList();
+    }
+
+    private static void await(BooleanSupplier condition, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+}

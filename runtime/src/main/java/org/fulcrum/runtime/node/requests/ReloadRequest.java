@@ -1,0 +1,35 @@
+package org.fulcrum.runtime.node.requests;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.node.access.NodeAccess;
+import org.fulcrum.runtime.node.access.Operation;
+import org.fulcrum.runtime.node.config.ConfigException;
+import org.fulcrum.runtime.node.config.LiveConfig;
+import org.fulcrum.runtime.security.Action;
+import org.fulcrum.runtime.security.Caller;
+
+/** Handles the request {@code reload} at the local socket. */
+record ReloadRequest(LiveConfig config, NodeAccess access) {
+    JsonObject answer(Caller caller) throws OperatorException {
+        String self = access.people().self().name();
+        try {
+            caller.require(Action.RELOAD);
+            LiveConfig.Changes changes = reload();
+            access.auditSuccess(caller, Operation.on(Action.RELOAD, self, String.join(" ", changes.applied())));
+            return LocalReplies.ok("changes", new Gson().toJsonTree(changes));
+        } catch (OperatorException refused) {
+            throw access.auditFailure(caller, Operation.on(Action.RELOAD, self, ""), refused);
+        }
+    }
+
+    private LiveConfig.Changes reload() throws OperatorException {
+        try {
+            return config.reload();
+        } catch (ConfigException wrong) {
+            throw new OperatorException(
+                    "bad-config", wrong.getMessage() + "; the node keeps its previous configuration");
+        }
+    }
+}
