@@ -8,7 +8,7 @@ set -euo pipefail
 readonly java=$1 jar=$2
 readonly start_seconds=60
 readonly end_seconds=60
-readonly flags=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Dkryo.unsafe=false)
+readonly flags=("@${BASH_SOURCE[0]%/*}/jvm/cli.options")
 
 # A cache can be used by only one JVM. ./fulcrum finds the cache by the same name.
 place=$(dirname "$jar")/aot-$(cat "${java%/bin/java}/release" - <<<"$java" | cksum | cut -d' ' -f1)

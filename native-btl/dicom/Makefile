@@ -1,9 +1,7 @@
 # Builds the DiCOM library, and copies its header and its manual page. The directory OUT is packed into the runtime's
 # jar. `fulcrum sdk DIR` unpacks the files.
-CC     ?= gcc
-OUT    ?= ../target/native
-CFLAGS ?= -O2 -g
-WARN   := -std=gnu11 -Wall -Wextra -Werror
+include ../common.mk
+
 # The library exports only the functions in dicom.h.
 ALL_CFLAGS = $(CFLAGS) $(WARN) -fPIC -fvisibility=hidden -DDICOM_EXPORTED
 

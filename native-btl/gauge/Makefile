@@ -1,8 +1,6 @@
 # Builds the library that measures the speed of a processor. The directory OUT is packed into the runtime's jar.
-CC     ?= gcc
-OUT    ?= ../target/native
-CFLAGS ?= -O2 -g
-WARN   := -std=gnu11 -Wall -Wextra -Werror
+include ../common.mk
+
 # These flags must come after CFLAGS, which they override. So each build contains the same instructions.
 SAME   := -O2 -march=x86-64 -fno-tree-vectorize -ffp-contract=off
 

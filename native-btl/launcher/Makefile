@@ -1,11 +1,8 @@
 # Builds the programs that start and host other programs. The directory OUT is packed into the runtime's jar, as
 # /native/x86_64/. To add a program, add its name to PROGRAMS. Its source file has the same name. If the program needs
 # more source files, add a line for it.
-CC      ?= gcc
-OUT     ?= ../target/native
-VERSION ?= unversioned
-CFLAGS  ?= -O2 -g
-WARN    := -std=gnu11 -Wall -Wextra -Werror
+include ../common.mk
+
 ALL_CFLAGS = $(CFLAGS) $(WARN) -pthread -DFULCRUM_VERSION='"$(VERSION)"'
 
 PROGRAMS := fulcrum-run fulcrum-mpirun fulcrum-vessel fulcrum-idler

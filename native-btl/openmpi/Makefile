@@ -1,10 +1,8 @@
 # Builds components for Open MPI 4.1 outside of its source tree. The directory OUT is packed into the runtime's jar. To
 # add a component, add its name to COMPONENTS. Its source file has the same name without mca_. If the component needs
 # more source files, add a line for it. Open MPI finds a component by its file name.
-CC     ?= gcc
-OUT    ?= ../target/native
-CFLAGS ?= -O2 -g
-WARN   := -std=gnu11 -Wall -Wextra -Werror
+include ../common.mk
+
 # The headers of Open MPI cause warnings, and break the aliasing rules of C.
 OPENMPI := $(addprefix -isystem ,$(shell mpicc --showme:incdirs)) -fno-strict-aliasing
 LIBRARIES := $(addprefix -L,$(shell mpicc --showme:libdirs)) -lopen-rte -lopen-pal

@@ -1,10 +1,7 @@
 # Builds the library and the command with which programs ask for moves. The directory OUT is packed into the runtime's
 # jar. `fulcrum sdk DIR` unpacks the files.
-CC      ?= gcc
-OUT     ?= ../target/native
-VERSION ?= unversioned
-CFLAGS  ?= -O2 -g
-WARN    := -std=gnu11 -Wall -Wextra -Werror
+include ../common.mk
+
 ALL_CFLAGS = $(CFLAGS) $(WARN) -fPIC -fvisibility=hidden -DFULCRUM_VERSION='"$(VERSION)"'
 
 HEADERS := ask.h conversation.h fulcrum.h

@@ -481,6 +481,7 @@ copy_programs() {
     [ -e "$jar" ] || die 1 "$jar does not exist; run ./fulcrum build first"
     aot=$("$repository/packaging/train.sh" "$java" "$jar")
     cp -p "$jar" "$state/lib/" # with its time, because the caches belong to this jar
+    cp "$repository"/packaging/jvm/{cli,node}.options "$state/lib/"
     find "$aot" -name '*.aot' -exec cp {} "$state/lib/" \; 2>/dev/null || true
     cp "$repository"/native-btl/target/native/fulcrum-{run,self,mpirun} "$state/bin/"
     cp -r "$repository"/native-btl/target/native/openmpi "$state/bin/"
@@ -495,10 +496,8 @@ mpirun)
     exec "$state/bin/fulcrum-mpirun" "\$@"
     ;;
 node)
-    # The same options as for an idle node in bench: the heap can shrink, and malloc uses few arenas.
     export MALLOC_ARENA_MAX=2
-    set -- -Xms16m -Xmx128m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 \
-      -jar "$state/lib/fulcrum-runtime.jar" "\$@"
+    set -- "@$state/lib/node.options" -jar "$state/lib/fulcrum-runtime.jar" "\$@"
     cache=$state/lib/node.aot
     ;;
 *)
@@ -507,7 +506,7 @@ node)
     ;;
 esac
 [ ! -e "\$cache" ] || set -- -XX:AOTCache="\$cache" "\$@"
-exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Dkryo.unsafe=false \${FULCRUM_JVM_OPTIONS:-} "\$@"
+exec "$java" "@$state/lib/cli.options" \${FULCRUM_JVM_OPTIONS:-} "\$@"
 TEXT
     chmod +x "$state/bin/fulcrum"
   fi

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Properties;
 import org.fulcrum.runtime.api.ConnectionSettings;
 import org.fulcrum.runtime.api.ConsoleKey;
+import org.fulcrum.runtime.api.Release;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -116,7 +117,9 @@ final class ConsoleOptions {
 
     /** Returns a command-line parser that fills these options. */
     CommandLine parser() {
-        return new CommandLine(this).registerConverter(WindowSize.class, WindowSize::parse);
+        CommandLine parser = new CommandLine(this).registerConverter(WindowSize.class, WindowSize::parse);
+        parser.getCommandSpec().version("fulcrum-console " + Release.current().describe());
+        return parser;
     }
 
     /**

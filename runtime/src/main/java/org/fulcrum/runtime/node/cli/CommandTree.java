@@ -23,6 +23,7 @@ public final class CommandTree {
             footer = {
                 "",
                 "For details about a verb, run fulcrum VERB --help.",
+                "fulcrum console opens the console, if the package fulcrum-console is installed.",
                 "Exit status: 0 done, 1 refused or rolled back, 2 wrong usage, 69 no local node."
             })
     private static final class Root {}
