@@ -2,7 +2,7 @@
 # A virtual cluster on one machine. Each node has its own network, host name, mounts (/tmp, /dev/shm, /run/fulcrum),
 # process numbers and clock. The nodes can reach each other only through their network addresses.
 #
-#   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--cpus F] [--memory MIB] [--swap MIB] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | status [--json] | down
+#   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--debian] [--cpus F] [--memory MIB] [--swap MIB] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | status [--json] | down
 #
 # The namespaces exist as long as the processes that hold them. Nothing is mounted or linked outside of these
 # namespaces. When these holders are dead, only the control groups of nodes and guests, the file of --swap and the
@@ -270,6 +270,32 @@ make_machine() { # NODE NUMBER
     die 1 "the virtual machine $node did not start: $(tail -n 3 "$state/$node/machine.log")"
 }
 
+# True if the nodes are Debian systems without Fulcrum (debian-node.sh).
+is_debian() { [ -e "$state/debian-root" ]; }
+
+starts_runtimes() { [ -z "${FULCRUM_LAB_NODE_COMMAND:-}" ] && ! is_debian; }
+
+# Moves a process into the cgroup v2 that belongs to a node's systemd, or into a group below it.
+enter_systemd_group() { # NODE PID [SUBGROUP]
+  local group
+  group=$(groups_of "$1" | tail -n 1)/${3:-}
+  mkdir -p "$group"
+  [ -e "$group/cgroup.controllers" ] || die 78 '--debian requires cgroup v2; mount it at /sys/fs/cgroup/unified'
+  echo "$2" >"$group/cgroup.procs"
+}
+
+has_booted() { # NODE
+  grep -qsx systemd "/proc/$(init_of "$1")/comm" &&
+    [[ $(enter "$1" systemctl is-system-running --wait 2>&1) =~ ^(running|degraded)$ ]]
+}
+
+await_booted() {
+  local node
+  for node in $(node_names); do
+    until_deadline "$namespace_seconds" has_booted "$node" || die 1 "$node did not boot: $(tail -n 3 "$state/lab.log")"
+  done
+}
+
 make_node() { # NODE NUMBER
   local node=$1 number=$2 unshare_pid
   if [[ " ${machines[*]} " == *" $node "* ]]; then
@@ -290,6 +316,7 @@ make_node() { # NODE NUMBER
   remember "$state/$node/init" "$(child_of "$unshare_pid")"
   stat -L -c %i "/proc/$(init_of "$node")/ns/pid" >"$state/$node/pid-namespace"
   if has_limits; then enter_groups "$node" "$(init_of "$node")"; fi
+  if is_debian; then enter_systemd_group "$node" "$(init_of "$node")"; fi
   connect_to_bridge "$(init_of "$node")" "$node" "$(address "$number")"
 }
 
@@ -364,8 +391,8 @@ guest_groups_of() { # NODE
 remove_groups() {
   local node group
   for node in '' $(node_names); do
-    for group in $(guest_groups_of "$node") $(groups_of "$node" | sed 's|.*|&/fulcrum-node &|'); do
-      [ ! -d "$group" ] || until_deadline "$namespace_seconds" rmdir "$group" 2>/dev/null ||
+    for group in $(guest_groups_of "$node") $(groups_of "$node"); do
+      [ ! -d "$group" ] || until_deadline "$namespace_seconds" find "$group" -type d -delete 2>/dev/null ||
         say "the control group $group is still in use"
     done
   done
@@ -476,7 +503,8 @@ copy_programs() {
   local java aot jar=$repository/runtime/target/fulcrum-runtime.jar
   mkdir -p "$state/bin" "$state/lib"
   cp "$here/rsh.py" "$state/bin/lab-rsh"
-  if [ -z "${FULCRUM_LAB_NODE_COMMAND:-}" ]; then
+  cp "$here/debian-node.sh" "$state/bin/"
+  if starts_runtimes; then
     java=$(find_java)
     [ -e "$jar" ] || die 1 "$jar does not exist; run ./fulcrum build first"
     aot=$("$repository/packaging/train.sh" "$java" "$jar")
@@ -513,12 +541,13 @@ TEXT
 }
 
 up() {
-  local nodes=3 number owner=
+  local nodes=3 number owner= debian=
   while [ $# -gt 0 ]; do
     case $1 in
       --nodes) nodes=${2:-} && shift 2 || usage 2 ;;
       --site) sites+=("${2:-}") && shift 2 || usage 2 ;;
       --vm) machines+=("${2:-}") && shift 2 || usage 2 ;;
+      --debian) debian=yes && shift ;;
       --cpus) cpus=${2:-} && shift 2 || usage 2 ;;
       --memory) memory=${2:-} && shift 2 || usage 2 ;;
       --swap) swap=${2:-} && shift 2 || usage 2 ;;
@@ -545,6 +574,7 @@ up() {
   [[ $swap =~ ^([1-9][0-9]*)?$ ]] || die 2 '--swap takes MiB'
   [[ $automation =~ ^(manual|partial|full)$ ]] || die 2 '--automation takes manual, partial or full'
   [[ $owner =~ ^([1-9][0-9]*)?$ ]] || die 2 '--while takes the pid of a process'
+  [ -z "$debian" ] || [ -z "$cpus$memory${machines[*]}" ] || die 2 '--debian cannot be combined with --cpus, --memory or --vm'
   if is_up; then die 1 "lab '$lab' is already running; end it with ./fulcrum lab down"; fi
   sweep
   rm -rf "${logs:?}/$lab"
@@ -558,14 +588,15 @@ up() {
     "$here/vm.sh" prepare >>"$state/lab.log" 2>&1 ||
       die 1 "cannot prepare the virtual machine: $(tail -n 1 "$state/lab.log")"
   fi
+  [ -z "$debian" ] || "$here/debian-root.sh" >"$state/debian-root"
   copy_programs
-  [ -n "${FULCRUM_LAB_NODE_COMMAND:-}" ] || make_keys
+  if starts_runtimes; then make_keys; fi
   write_hosts
   make_bridge
   for number in $(seq "$nodes"); do make_node "n$number" "$number"; done
   make_console_network
   for number in $(seq "$nodes"); do start_runtime "n$number"; done
-  [ -n "${FULCRUM_LAB_NODE_COMMAND:-}" ] || await_joined
+  if starts_runtimes; then await_joined; elif is_debian; then await_booted; fi
   if has_limits; then for number in $(seq "$nodes"); do limit "n$number"; done; fi
   touch "$state/up"
   trap - EXIT
@@ -600,6 +631,11 @@ enter() { # NODE CMD…
   if is_machine "$node"; then
     desk "$state/bin/lab-rsh" "$(sed -n 's/^bind.address=//p' "$state/$node/node.properties")" \
       "cd $(printf %q "$PWD") 2>/dev/null;$(printf ' %q' "$@")"
+  fi
+  if is_debian; then
+    enter_systemd_group "$node" "$BASHPID" lab-commands
+    exec nsenter --target "$init" --mount --uts --ipc --net --pid --time --cgroup -- \
+      /usr/bin/env -i -C /root HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin "TERM=${TERM:-dumb}" "$@" 9>&-
   fi
   export FULCRUM_LAB_MARK=$state PATH=$state/bin:$PATH
   unset FULCRUM_LAB

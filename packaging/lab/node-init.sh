@@ -22,6 +22,8 @@ touch "$state/ready"
 # The lab writes to this pipe when the node has its address. If the lab dies before, the pipe is closed without data.
 read -r _ <"$state/start" || exit 1
 
+[ ! -e "${state%/*}/debian-root" ] || exec unshare --cgroup "${state%/*}/bin/debian-node.sh" "$state" "$node"
+
 # Open MPI uses this server to start programs on this node.
 "${state%/*}/bin/lab-rsh" --serve "$(sed -n 's/^bind.address=//p' "$state/node.properties")" \
   >"$state/rsh.log" 2>&1 </dev/null &

@@ -232,7 +232,7 @@ public final class Lab implements AutoCloseable {
     }
 
     /** Waits for the end of a process. Reads both outputs to their ends, so that neither pipe fills up. */
-    private static CommandResult awaitResult(Process process, Duration timeout) {
+    public static CommandResult awaitResult(Process process, Duration timeout) {
         CompletableFuture<byte[]> errors = CompletableFuture.supplyAsync(
                 () -> readAll(process.getErrorStream()),
                 task -> Thread.ofVirtual().start(task));

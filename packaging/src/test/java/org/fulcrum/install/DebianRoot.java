@@ -1,0 +1,13 @@
+package org.fulcrum.install;
+
+import java.nio.file.Path;
+
+/** The files of a small Debian server with systemd, sshd and the dependencies of {@code fulcrum-node}. */
+final class DebianRoot {
+    private DebianRoot() {}
+
+    /** Returns the directory, which callers must not change. The first call on a machine runs debootstrap. */
+    static Path path() {
+        return Path.of(Checkout.run("packaging/lab/debian-root.sh"));
+    }
+}
