@@ -54,6 +54,8 @@
         <oshi.version>6.10.0</oshi.version>
         <picocli.version>4.7.7</picocli.version>
         <gson.version>2.15.0</gson.version>
+        <micrometer.version>1.18.1</micrometer.version>
+        <prometheus.version>1.10.0</prometheus.version>
         <slf4j.version>2.0.20</slf4j.version>
         <logback.version>1.5.38</logback.version>
 
@@ -143,6 +145,23 @@
                 <groupId>info.picocli</groupId>
                 <artifactId>picocli</artifactId>
                 <version>${picocli.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.micrometer</groupId>
+                <artifactId>micrometer-registry-prometheus</artifactId>
+                <version>${micrometer.version}</version>
+                <exclusions>
+                    <!-- Nodes serve only the text format. This library for Protocol Buffers has 2 MB. -->
+                    <exclusion>
+                        <groupId>io.prometheus</groupId>
+                        <artifactId>prometheus-metrics-exposition-formats</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>io.prometheus</groupId>
+                <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+                <version>${prometheus.version}</version>
             </dependency>
             <dependency>
                 <groupId>com.google.code.gson</groupId>

@@ -48,6 +48,9 @@ void owner_become(int count, char **words)
 		groups[i - FIRST_GROUP] = (gid_t)atoll(words[i]);
 	prepare_limits(words + FIRST_LIMIT);
 	setpriority(PRIO_PROCESS, 0, atoi(words[NICE]));
+	/* A node without root starts only the jobs of its own user, and cannot change its groups. */
+	if (uid != 0 && uid == geteuid())
+		return;
 	/* Unlike setresuid(2), these calls refuse the id -1. For root, they set the real, effective and saved id. */
 	if (setgroups((size_t)(count - FIRST_GROUP), groups) != 0 || setgid(gid) != 0 || setuid(uid) != 0)
 		err(EX_NOPERM, "cannot become user %u", uid);

@@ -3,11 +3,12 @@
  *
  * fulcrum-run registers its own process id and then calls execve. So the program is a child of the caller's shell, and
  * keeps its terminal, its descriptors and its signal settings. The program runs at native speed, because there is no
- * tracer and no process in between. Nothing in this file may survive the execve. So the socket is close-on-exec, and no
+ * tracer and no process in between. The program must notice nothing of this file. So the socket is close-on-exec, and no
  * signal handler is installed.
  *
  * If the node chooses another home node for the program, fulcrum-run starts the program there (../job/remote_start.h).
  */
+#define _GNU_SOURCE
 #include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -17,6 +18,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sysexits.h>
 #include <unistd.h>
 
@@ -73,7 +76,7 @@ static void usage(FILE *to)
 	      "  --or-else-run  run the program even if no node manages it\n"
 	      "  --help, --version\n\n"
 	      "The variable FULCRUM_SOCKET contains the path of the node's socket. The default is\n"
-	      FULCRUM_DEFAULT_SOCKET ".\n"
+	      "/tmp/fulcrum-UID/fulcrum.sock if you run your own node, else " FULCRUM_DEFAULT_SOCKET ".\n"
 	      "Exit status: that of the program; 1 refused, 2 invalid arguments, 69 no node or job lost,\n"
 	      "74 output of the job not written, 126 not executable, 127 not found.\n",
 	      to);
@@ -129,6 +132,20 @@ static void set_environment(char *answer)
 	}
 }
 
+/*
+ * With Yama's ptrace_scope 1, a node without root may trace only programs that allow it. The permission survives
+ * execve. It names no process, because a restarted runtime has another pid. Other users still cannot trace the program.
+ */
+static void allow_own_node_to_trace(const struct conversation *connection)
+{
+	struct ucred node;
+	socklen_t length = sizeof(node);
+
+	if (getsockopt(connection->fd, SOL_SOCKET, SO_PEERCRED, &node, &length) == 0 && node.uid != 0 &&
+	    node.uid == geteuid())
+		prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY, 0, 0, 0);
+}
+
 static enum outcome request_registration(struct conversation *connection, const struct options *options)
 {
 	/* A busy node answers and closes the connection without reading the request. */
@@ -147,6 +164,7 @@ static enum outcome request_registration(struct conversation *connection, const 
 		if (notice != NULL && *notice++ == '"')
 			print_error("%.*s", json_quoted_length(notice), notice);
 		set_environment(answer);
+		allow_own_node_to_trace(connection);
 		return REGISTERED;
 	}
 	if (strstr(answer, "\"code\":\"busy\"") != NULL)

@@ -3,12 +3,30 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
+
+/* Returns the socket of this user's own node, or else of the system's node. DefaultPaths.java has the same rule. */
+static const char *default_socket(void)
+{
+	static _Thread_local char path[48];
+	struct stat directory;
+	uid_t uid = geteuid();
+
+	snprintf(path, sizeof(path), "/tmp/fulcrum-%u", uid);
+	if (uid == 0 || getauxval(AT_SECURE) != 0 || lstat(path, &directory) != 0 || directory.st_uid != uid ||
+	    (directory.st_mode & ACCESSPERMS) != S_IRWXU)
+		return FULCRUM_DEFAULT_SOCKET;
+	strcat(path, "/fulcrum.sock");
+	return access(path, F_OK) == 0 ? path : FULCRUM_DEFAULT_SOCKET;
+}
 
 const char *conversation_socket_path(void)
 {
@@ -18,7 +36,7 @@ const char *conversation_socket_path(void)
 	 */
 	const char *path = secure_getenv("FULCRUM_SOCKET");
 
-	return path != NULL && *path != '\0' ? path : FULCRUM_DEFAULT_SOCKET;
+	return path != NULL && *path != '\0' ? path : default_socket();
 }
 
 static long now_millis(void)

@@ -177,4 +177,13 @@ class ArchitectureTest {
                                     .getFirst()
                                     .isEquivalentTo(Marker.class)))
             .because("administrators find entries by the names in LogEvent");
+
+    @ArchTest
+    static final ArchRule ONLY_METRICS_USES_MICROMETER = noClasses()
+            .that()
+            .resideOutsideOfPackage(RUNTIME + "node.metrics..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.micrometer..", "io.prometheus..")
+            .because("a node without metrics must not load them, and forwarded calls must not wait for them");
 }

@@ -128,6 +128,12 @@ public sealed interface ControlMessage {
     /** Asks which keys the receiver has loaded. */
     record KeysQuestion(long id) implements Question {}
 
+    /** Asks a node for a {@link Checkup}, and to connect back to two ports of the asker. The port 0 is not tried. */
+    record CheckupQuestion(long id, int clusterPort, int streamPort) implements NodeQuestion {}
+
+    /** Answer to {@link CheckupQuestion}. */
+    record CheckupAnswer(long id, Checkup checkup) implements Answer {}
+
     /** Answer to {@link KeysQuestion}. */
     record KeysAnswer(long id, String fingerprint) implements Answer {}
 

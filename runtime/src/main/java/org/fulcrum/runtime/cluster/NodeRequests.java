@@ -56,8 +56,9 @@ public final class NodeRequests implements Peers, AutoCloseable {
     }
 
     /** Lets this node answer its own requests from now on. Returns the server for the requests of other members. */
-    public RequestServer answerWith(PeerRequestHandler handler, PolicyOrders policy) {
-        RequestDispatcher own = new RequestDispatcher(credentials, handler, policy, access, this, directory);
+    public RequestServer answerWith(PeerRequestHandler handler, PolicyOrders policy, int clusterPort) {
+        RequestDispatcher own =
+                new RequestDispatcher(credentials, handler, policy, access, this, directory, clusterPort);
         dispatcher = own;
         return new RequestServer(credentials, directory, own);
     }

@@ -30,6 +30,7 @@ final class RequestDispatcher {
     private final Peers peers;
     private final MemberDirectory directory;
     private final PeerRights rights;
+    private final int clusterPort;
     private final Semaphore permits = new Semaphore(OpenQuestions.MAX_QUESTIONS);
 
     RequestDispatcher(
@@ -38,18 +39,20 @@ final class RequestDispatcher {
             PolicyOrders policy,
             AccessControl access,
             Peers peers,
-            MemberDirectory directory) {
+            MemberDirectory directory,
+            int clusterPort) {
         this.credentials = credentials;
         this.handler = handler;
         this.policy = policy;
         this.access = access;
         this.peers = peers;
         this.directory = directory;
+        this.clusterPort = clusterPort;
         this.rights = new PeerRights(credentials, directory, handler);
     }
 
     /** Answers the request of another member. At most 256 such requests run at a time, not counting accepted moves. */
-    void dispatch(Identity peer, Request claimed, Consumer<ControlMessage.Answer> reply) {
+    void dispatch(Identity peer, String address, Request claimed, Consumer<ControlMessage.Answer> reply) {
         if (!permits.tryAcquire()) {
             String text = "this node already answers " + OpenQuestions.MAX_QUESTIONS + " questions; try again later";
             reply.accept(new ControlMessage.ErrorAnswer(claimed.question().id(), "busy", text));
@@ -57,7 +60,7 @@ final class RequestDispatcher {
         }
         Thread.ofVirtual().name("answering").start(() -> {
             try {
-                answer(peer, new Request(access.verify(peer, claimed.caller()), claimed.question()), reply);
+                answer(peer, address, new Request(access.verify(peer, claimed.caller()), claimed.question()), reply);
             } finally {
                 permits.release();
             }
@@ -69,7 +72,7 @@ final class RequestDispatcher {
         CompletableFuture<ControlMessage.Answer> result = new CompletableFuture<>();
         Thread.ofVirtual()
                 .name("answering")
-                .start(() -> answer(credentials.self(), request, answer -> {
+                .start(() -> answer(credentials.self(), "localhost", request, answer -> {
                     if (!(answer instanceof ControlMessage.MoveAccepted)) {
                         result.complete(answer);
                     }
@@ -77,7 +80,7 @@ final class RequestDispatcher {
         return result;
     }
 
-    private void answer(Identity peer, Request request, Consumer<ControlMessage.Answer> reply) {
+    private void answer(Identity peer, String address, Request request, Consumer<ControlMessage.Answer> reply) {
         String self = credentials.self().name();
         long id = request.question().id();
         Consumer<ControlMessage.Answer> finish = answer -> {
@@ -95,7 +98,7 @@ final class RequestDispatcher {
                                 ? new ControlMessage.MoveEnded(id, result)
                                 : new ControlMessage.ErrorAnswer(id, "internal", failed.toString())));
             } else {
-                finish.accept(carryOut(peer, request.question(), request.caller()));
+                finish.accept(carryOut(peer, address, request.question(), request.caller()));
             }
         } catch (OperatorException refused) {
             finish.accept(ControlMessage.ErrorAnswer.of(id, refused));
@@ -105,8 +108,8 @@ final class RequestDispatcher {
         }
     }
 
-    private ControlMessage.Answer carryOut(Identity peer, ControlMessage.Question question, Caller caller)
-            throws OperatorException {
+    private ControlMessage.Answer carryOut(
+            Identity peer, String address, ControlMessage.Question question, Caller caller) throws OperatorException {
         long id = question.id();
         return switch (question) {
             case ControlMessage.ExplainQuestion q ->
@@ -119,6 +122,9 @@ final class RequestDispatcher {
             case ControlMessage.PlanQuestion q -> new ControlMessage.PlanAnswer(id, handler.planDrain(caller));
             case ControlMessage.CommandsQuestion q -> new ControlMessage.CommandsAnswer(id, handler.commands(caller));
             case ControlMessage.KeysQuestion q -> new ControlMessage.KeysAnswer(id, credentials.fingerprint());
+            case ControlMessage.CheckupQuestion q ->
+                new ControlMessage.CheckupAnswer(
+                        id, Checkup.answer(q, address, credentials.fingerprint(), clusterPort));
             case ControlMessage.PolicyQuestion q ->
                 new ControlMessage.PolicyAnswer(id, policy.change(q.changes(), caller));
             case ControlMessage.SiteQuestion q ->

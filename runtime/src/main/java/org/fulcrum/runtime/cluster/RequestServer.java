@@ -56,12 +56,13 @@ public final class RequestServer implements AutoCloseable {
                             > MAX_CONNECTIONS_PER_CERTIFICATE) {
                 throw new WireException("more than " + MAX_CONNECTIONS_PER_CERTIFICATE + " connections");
             }
+            String address = stream.peerAddress();
             byte[] message = stream.receive();
             while (System.nanoTime() - startNanos < MAX_AGE.toNanos()) {
                 Request request = codec.decodeRequest(message);
                 Identity peer = stream.peer()
                         .orElseGet(() -> claimedIdentity(request.caller().node()));
-                dispatcher.dispatch(peer, request, answer -> sender.execute(() -> send(stream, answer)));
+                dispatcher.dispatch(peer, address, request, answer -> sender.execute(() -> send(stream, answer)));
                 message = stream.receive();
             }
         } catch (WireException wrong) {

@@ -19,6 +19,9 @@ public interface RequestStream extends AutoCloseable {
     /** Returns the identity in the peer's certificate; empty with {@code security=off}. */
     Optional<Identity> peer();
 
+    /** Returns the IP address of the peer. */
+    String peerAddress() throws IOException;
+
     /** Sends one message. */
     void send(byte[] message) throws IOException;
 

@@ -57,6 +57,8 @@ final class WireTable {
         kryo.register(ControlMessage.KeysAnswer.class, AccessLayouts.keysAnswer(), 39);
         kryo.register(ControlMessage.CommandsQuestion.class, AccessLayouts.commandsQuestion(), 40);
         kryo.register(ControlMessage.CommandsAnswer.class, AccessLayouts.commandsAnswer(), 41);
+        kryo.register(ControlMessage.CheckupQuestion.class, CheckupLayouts.question(), 42);
+        kryo.register(ControlMessage.CheckupAnswer.class, CheckupLayouts.answer(), 43);
         return kryo;
     }
 

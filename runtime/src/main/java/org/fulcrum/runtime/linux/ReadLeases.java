@@ -15,8 +15,7 @@ import org.fulcrum.runtime.platform.Vma;
  * (fcntl(2), F_SETLEASE). On file systems without leases, such as NFS, writers cannot be detected. Thread-safe.
  */
 public final class ReadLeases implements AutoCloseable {
-    private static final int AT_CWD = -100;
-    private static final int O_NONBLOCK_CLOEXEC = 0x800 | 0x8_0000;
+
     private static final int F_SETOWN = 8;
     private static final int F_SETLEASE = 1024;
     private static final int F_GETLEASE = 1025;
@@ -80,9 +79,7 @@ public final class ReadLeases implements AutoCloseable {
 
     /** Takes a lease, if the file system supports leases. Returns false if the file is open for writing. */
     private boolean takeLease(int pid, Vma v) {
-        NativeMemory path = NativeMemory.ofString(
-                "/proc/" + pid + "/map_files/" + Long.toHexString(v.start()) + "-" + Long.toHexString(v.end()));
-        int fd = (int) Kernel.call(Nr.OPENAT, AT_CWD, path.address(), O_NONBLOCK_CLOEXEC, 0);
+        int fd = MappingFile.open(pid, v);
         if (fd < 0) {
             return fd != -Errno.EAGAIN; // EAGAIN: another process has an exclusive lease
         }

@@ -14,21 +14,28 @@ import org.fulcrum.runtime.platform.Vma;
 final class SharedPages {
     private static final int SEEK_DATA = 3;
     private static final int SEEK_HOLE = 4;
-    private static final int O_CLOEXEC = 0x80000;
+
+    /** Max size of shared memory that is sent whole. Reading its holes allocates them. */
+    private static final long MAX_WHOLE_BYTES = 256L << 20;
 
     private SharedPages() {}
 
     /**
-     * Adds the existing pages of one part of a shared memory mapping.
+     * Adds the existing pages of one part of a shared memory mapping. A runtime without root adds all pages.
      *
      * @param mapping the whole mapping
      * @param v the part
-     * @return false if this node may not open the file (/proc/PID/map_files requires CAP_CHECKPOINT_RESTORE, proc(5))
+     * @return false if the file cannot be opened
      */
     static boolean addExisting(int pid, Vma mapping, Vma v, List<PageRun> runs) {
-        NativeMemory path = NativeMemory.ofString("/proc/" + pid + "/map_files/" + Long.toHexString(mapping.start())
-                + "-" + Long.toHexString(mapping.end()));
-        long fd = Kernel.call(Nr.OPENAT, -100, path.address(), O_CLOEXEC);
+        long fd = MappingFile.open(pid, mapping);
+        if (fd == -Errno.EPERM && mapping.sharedMemory()) {
+            if (v.length() > MAX_WHOLE_BYTES) {
+                Kernel.check(fd, "finding the pages of more than 256 MiB of shared memory without root");
+            }
+            PageScan.append(runs, v.start(), v.end());
+            return true;
+        }
         if (Kernel.failed(fd)) {
             return false;
         }

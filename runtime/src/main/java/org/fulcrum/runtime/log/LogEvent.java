@@ -29,6 +29,7 @@ public final class LogEvent {
     public static final Marker MOVE_DECIDED = MarkerFactory.getMarker("move.decided");
     public static final Marker MOVE_DONE = MarkerFactory.getMarker("move.done");
     public static final Marker MOVE_FAILED = MarkerFactory.getMarker("move.failed");
+    public static final Marker METRICS_FAILED = MarkerFactory.getMarker("metrics.failed");
     public static final Marker PLACEMENT_SKIPPED = MarkerFactory.getMarker("placement.skipped");
     public static final Marker PROGRAM_LOST = MarkerFactory.getMarker("program.lost");
     public static final Marker PROGRAM_ENDED = MarkerFactory.getMarker("program.ended");

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.fulcrum.runtime.abi.CpuFeatures;
@@ -180,6 +181,17 @@ public interface Engine {
      * replaces the previous listener.
      */
     void onNewDescendant(Consumer<ProcessKey> listener);
+
+    /**
+     * Sets the listener that receives the {@link MoveCause} and the result of each move. The listener must not block.
+     */
+    void onMoveEnd(BiConsumer<String, MoveResult> listener);
+
+    /** Returns the number of system calls that all deputies have executed since the start of this runtime. */
+    long forwardedCalls();
+
+    /** Returns the number of own processes that were lost since the start of this runtime. */
+    long lostProcesses();
 
     /**
      * Sends the guests home, and stops the engine. Ends guests that cannot leave within 5 min.

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -66,6 +67,7 @@ public final class LiveEngine implements Engine {
     private final PauseEstimate pauseEstimate = new PauseEstimate();
     private volatile Consumer<Engine> changeListener = e -> {};
     private volatile Consumer<ProcessKey> descendantListener = key -> {};
+    private volatile BiConsumer<String, MoveResult> moveListener = (cause, result) -> {};
 
     private LiveEngine(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
             throws IOException {
@@ -84,7 +86,8 @@ public final class LiveEngine implements Engine {
         context = new MoveContext(journal, new FaultPoints(settings.runDirectory()), mailboxes, hashes, server);
         processes = new ManagedProcesses(
                 settings.nodeName(), journal, mailboxes, this::notifyListener, key -> descendantListener.accept(key));
-        IntFunction<CompletableFuture<MoveResult>> bringHome = pid -> move(pid, settings.nodeName(), MoveOrder.PLAIN);
+        IntFunction<CompletableFuture<MoveResult>> bringHome = pid ->
+                move(pid, settings.nodeName(), MoveOrder.PLAIN, processes.isPrivileged(pid), MoveCause.HOMECOMING);
         engineStop = new EngineStop(processes, guestBodies, bringHome);
         hostEvents = new HostEvents(processes, bringHome);
         new Recovery(context, processes, hostEvents).run();
@@ -194,15 +197,16 @@ public final class LiveEngine implements Engine {
 
     @Override
     public CompletableFuture<MoveResult> move(int pid, String node, MoveOrder order) {
-        return move(pid, node, order, isPrivileged(pid));
+        return move(pid, node, order, isPrivileged(pid), MoveCause.of(order));
     }
 
     @Override
     public CompletableFuture<MoveResult> moveUnprivileged(int pid, String node, MoveOrder order) {
-        return move(pid, node, order, false);
+        return move(pid, node, order, false, MoveCause.of(order));
     }
 
-    private CompletableFuture<MoveResult> move(int pid, String node, MoveOrder order, boolean privileged) {
+    private CompletableFuture<MoveResult> move(
+            int pid, String node, MoveOrder order, boolean privileged, String cause) {
         boolean mustLeave =
                 order.motive().filter(motive -> motive.expectedPace() == 0).isPresent();
         ManagedProcess process;
@@ -238,6 +242,7 @@ public final class LiveEngine implements Engine {
                     moving.key(),
                     node,
                     outcome.describe());
+            moveListener.accept(cause, outcome);
             result.complete(outcome);
         });
         return result;
@@ -341,6 +346,21 @@ public final class LiveEngine implements Engine {
     @Override
     public void onNewDescendant(Consumer<ProcessKey> newListener) {
         descendantListener = newListener;
+    }
+
+    @Override
+    public void onMoveEnd(BiConsumer<String, MoveResult> newListener) {
+        moveListener = newListener;
+    }
+
+    @Override
+    public long forwardedCalls() {
+        return processes.forwardedCalls();
+    }
+
+    @Override
+    public long lostProcesses() {
+        return processes.lostCount();
     }
 
     private void notifyListener() {

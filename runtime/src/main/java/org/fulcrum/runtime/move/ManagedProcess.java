@@ -30,6 +30,7 @@ final class ManagedProcess {
     private final int gid;
     private final ResidencyMachine residency;
     private final AtomicLong forwardedCalls = new AtomicLong();
+    private long countedCalls;
     private int moves;
     private int homecomings;
     private @Nullable String homecomingCause;
@@ -111,6 +112,13 @@ final class ManagedProcess {
 
     AtomicLong forwardedCalls() {
         return forwardedCalls;
+    }
+
+    /** Returns the number of calls that were forwarded since the previous call of this method. */
+    synchronized long takeNewCalls() {
+        long before = countedCalls;
+        countedCalls = forwardedCalls.get();
+        return countedCalls - before;
     }
 
     /**

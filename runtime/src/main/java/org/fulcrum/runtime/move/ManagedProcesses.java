@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -34,6 +35,8 @@ final class ManagedProcesses implements AutoCloseable {
     private final Consumer<ProcessKey> onNewDescendant;
     private final Map<Integer, ManagedProcess> processes = new ConcurrentHashMap<>();
     private final Map<Integer, Long> lostSince = new ConcurrentHashMap<>();
+    private final AtomicLong forwardedCalls = new AtomicLong();
+    private final AtomicLong lostCount = new AtomicLong();
     private final DescendantSearch descendantSearch;
     private final Thread watchThread;
 
@@ -180,6 +183,16 @@ final class ManagedProcesses implements AutoCloseable {
         return processes.values();
     }
 
+    /** Returns the number of forwarded calls of all processes, including those that have ended. */
+    long forwardedCalls() {
+        return forwardedCalls.addAndGet(
+                all().stream().mapToLong(ManagedProcess::takeNewCalls).sum());
+    }
+
+    long lostCount() {
+        return lostCount.get();
+    }
+
     /** Returns the process whose body is at the other end of a link. */
     Optional<ManagedProcess> findByLink(HostLink link) {
         return processes.values().stream()
@@ -214,6 +227,7 @@ final class ManagedProcesses implements AutoCloseable {
             away.link().release();
             stopServing(away);
         }
+        forwardedCalls.addAndGet(process.takeNewCalls());
         processes.remove(process.pid(), process);
         mailboxes.removeMailboxes(process.key(), process.uid());
         onChange.run();
@@ -229,6 +243,7 @@ final class ManagedProcesses implements AutoCloseable {
         }
         LOG.error(LogEvent.PROGRAM_LOST, "{} is lost; it was on {}: {}", process.key(), node, cause);
         process.markLost();
+        lostCount.incrementAndGet();
         journal.forget(process.pid());
         ManagedProcess.Away away = process.away();
         process.setAway(null);

@@ -34,6 +34,7 @@ import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.ObserverReport;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.ssh.SshConnection;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.scheduling.PolicyKeeper;
 import org.fulcrum.runtime.security.Caller;
@@ -124,7 +125,7 @@ public final class EmbeddedRuntime implements Connector {
         ClusterOperator.MemberParts member =
                 new ClusterOperator.MemberParts(group.name(), membership, Optional.empty());
         // Nodes take name and role from the certificate. They use this claim only with security=off.
-        Caller user = new Caller(group.credentials().self().name(), Role.ADMIN, group.name(), ownUid());
+        Caller user = new Caller(group.credentials().self().name(), Role.ADMIN, group.name(), DefaultPaths.uid());
         return new OpenConnection(new ClusterOperator(user, report -> report, member), membership);
     }
 
@@ -151,10 +152,6 @@ public final class EmbeddedRuntime implements Connector {
                             "bad-seed", "seed '" + text + "' must be written as host or host[port]")));
         }
         return seeds;
-    }
-
-    private static int ownUid() throws IOException {
-        return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     }
 
     /** An open connection. */

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.node.config.ProgramDirectory;
 import org.fulcrum.runtime.node.config.StartCheck;
 import org.fulcrum.runtime.node.service.RestartSignal;
 import org.fulcrum.runtime.node.service.ServiceState;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.security.Credentials;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,8 +40,9 @@ public final class Main {
             LiveConfig liveConfig = LiveConfig.read(options.config());
             NodeConfig config = liveConfig.current();
             if (options.check()) {
-                return StartCheck.run(config, out);
+                return StartCheck.print(config, out) ? ExitStatus.DONE : ExitStatus.CONFIG;
             }
+            DefaultPaths.createRunDirectory(config.runDirectory());
             ProgramDirectory.useForLibraries(config); // before the first log entry, which can need JNA
             Credentials credentials = credentials(options.config(), config);
             if (!config.observer() && !Niceness.raiseRuntime()) {

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.FramedRequests;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.ObserverReport;
+import org.fulcrum.runtime.node.metrics.MetricsServer;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.operator.HomeNodeRequests;
 import org.fulcrum.runtime.node.operator.JobAdmission;
@@ -77,6 +79,7 @@ public final class Node implements AutoCloseable {
     private final Optional<EngineParts> working;
     private final LocalServer server;
     private volatile boolean restarting;
+    private volatile Runnable closeMetrics = () -> {};
 
     /**
      * The additional parts of a node that runs processes.
@@ -132,6 +135,7 @@ public final class Node implements AutoCloseable {
             Node node = config.observer()
                     ? startObserver(liveConfig, membership, incarnation, access)
                     : working(liveConfig, credentials, membership, incarnation, access, opener);
+            config.metrics().ifPresent(address -> node.openMetrics(address, credentials));
             LOG.info(
                     LogEvent.NODE_STARTED,
                     "node {} is up: cluster {} on {}",
@@ -142,6 +146,23 @@ public final class Node implements AutoCloseable {
         } catch (IOException | RuntimeException failed) {
             membership.close();
             throw failed;
+        }
+    }
+
+    /** A port that is in use must not stop a node, because programs on other nodes may wait for it. */
+    private void openMetrics(InetSocketAddress address, Credentials credentials) {
+        try {
+            closeMetrics = MetricsServer.open(
+                    address,
+                    membership.clusterState(),
+                    credentials,
+                    working.map(w -> w.shared().engine()))::close;
+        } catch (IOException failed) {
+            LOG.error(
+                    LogEvent.METRICS_FAILED,
+                    "cannot serve metrics on {}, continuing without them: {}; check metrics.port",
+                    address,
+                    failed.getMessage());
         }
     }
 
@@ -192,7 +213,8 @@ public final class Node implements AutoCloseable {
                     nodeDrain,
                     new DrainPreview(inputs, engine, moves),
                     new JobAdmission(config.name(), jobRules, opened.jobTickets()));
-            RequestServer requestServer = requests.answerWith(homeRequests, new PolicyCommands(membership));
+            RequestServer requestServer =
+                    requests.answerWith(homeRequests, new PolicyCommands(membership), config.clusterPort());
             engine.setGuestCheck(steering::refusal);
             engine.onChange(changed -> membership.reportUrgently());
             engine.onNewDescendant(placement::descendantManaged);
@@ -312,6 +334,7 @@ public final class Node implements AutoCloseable {
         server.close();
         working.ifPresent(w -> w.shared().engine().stop(restarting || rules.ownStayAway()));
         working.ifPresent(w -> w.requestServer().close());
+        closeMetrics.run();
         membership.close();
         working.flatMap(EngineParts::decisionLog).ifPresent(DecisionLog::close);
         LOG.info(LogEvent.NODE_STOPPED, "node {} has stopped", config.name());

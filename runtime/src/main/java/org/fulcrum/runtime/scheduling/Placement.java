@@ -28,6 +28,7 @@ import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.MoveCause;
 import org.fulcrum.runtime.move.Reservation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -278,7 +279,7 @@ public final class Placement implements AutoCloseable {
     }
 
     private void startMove(PendingPlacement program, ProcessView process, String to, String reason, double pace) {
-        String why = "is placed when it starts: " + reason;
+        String why = MoveCause.PLACEMENT_PHRASE + ": " + reason;
         LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}", program.key(), to, why);
         MoveOrder.Motive motive = new MoveOrder.Motive(why, pace, process.cpuDemand());
         CompletableFuture<?> unusedEnd = sender.send(process, to, motive)

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.cluster.GuestReport;
 import org.fulcrum.runtime.cluster.HomeReport;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.MoveCause;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +31,7 @@ public final class SiteDetachment {
     static final long RETRY_MILLIS = 3_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteDetachment.class);
-    private static final MoveOrder.Motive MOTIVE = new MoveOrder.Motive("goes home, because a site was detached", 0, 0);
+    private static final MoveOrder.Motive MOTIVE = new MoveOrder.Motive(MoveCause.DETACH_PHRASE, 0, 0);
 
     private final BalanceInputs inputs;
     private final MoveOrders moves;

@@ -17,11 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.fulcrum.runtime.platform.DefaultPaths;
 
 /** The key of a cluster: a small certificate authority (CA) in a PKCS#12 file, or two during a rotation. Immutable. */
 public final class ClusterKey {
     /** Default path of the file. */
-    public static final Path DEFAULT_FILE = Path.of("/etc/fulcrum/cluster.key");
+    public static final Path DEFAULT_FILE = DefaultPaths.key();
 
     /** PKCS#12 needs a password. This one is public; the mode of the file protects the key. */
     private static final String PASSWORD = "fulcrum";

@@ -53,7 +53,8 @@ public final class Credentials {
     private Instant checkedAt;
 
     /** Each generation has its own context, so no TLS session with a replaced certificate is resumed. */
-    private record Generation(KeyLoader.Keys keys, Identity holder, Trust trust, SSLContext context, Instant since) {}
+    private record Generation(
+            KeyLoader.Keys keys, Identity holder, Trust trust, SSLContext context, Instant since, Instant expiry) {}
 
     private Credentials(Identity self, KeyLoader loader, InstantSource clock) {
         this.self = self;
@@ -113,7 +114,13 @@ public final class Credentials {
             Trust trust = new Trust(holder.site(), authorities, this::isForbidden, clock);
             SSLContext context = SSLContext.getInstance("TLSv1.3");
             context.init(new KeyManager[] {new SingleKeyManager(own)}, new TrustManager[] {trust}, null);
-            generation = new Generation(keys, holder, trust, context, now);
+            generation = new Generation(
+                    keys,
+                    holder,
+                    trust,
+                    context,
+                    now,
+                    own.certificate().getNotAfter().toInstant());
         } catch (GeneralSecurityException failed) {
             throw new IOException("cannot set up TLS: " + failed.getMessage(), failed);
         }
@@ -172,6 +179,11 @@ public final class Credentials {
     /** Returns when this member's certificate was last loaded or renewed. */
     public Instant loadedAt() {
         return current().since();
+    }
+
+    /** Returns when this member's certificate expires; empty without TLS. */
+    public Optional<Instant> expiry() {
+        return enabled() ? Optional.of(current().expiry()) : Optional.empty();
     }
 
     /** Returns a short text that is equal on members with the same CAs; {@code off} without TLS. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.platform.DefaultPaths;
 
 /**
  * The security settings of a member.
@@ -28,8 +29,16 @@ public record SecuritySettings(
             Optional.empty(),
             Path.of("/etc/fulcrum/sites"),
             false,
-            Map.of(Role.ADMIN, List.of("root"), Role.OPERATOR, List.of(), Role.VIEWER, List.of("*")),
+            Map.of(Role.ADMIN, List.of(ownUser()), Role.OPERATOR, List.of(), Role.VIEWER, List.of("*")),
             Optional.empty());
+
+    /**
+     * Returns the name of the node's user, who is its administrator by default. Java calls a user without a name "?".
+     */
+    private static String ownUser() {
+        String name = System.getProperty("user.name", "?");
+        return name.equals("?") ? "uid:" + Integer.toUnsignedString(DefaultPaths.uid()) : name;
+    }
 
     /** Returns these settings with other keys. */
     public SecuritySettings withKeys(KeySource source) {

@@ -29,6 +29,7 @@ import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.LocalUser;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Identity;
@@ -84,6 +85,11 @@ final class Samples {
                 new ControlMessage.PolicyAnswer(39, new ControlMessage.VersionedPolicy(3, "n2", "ann@n2", 5, "")));
         all.put("KeysQuestion", new ControlMessage.KeysQuestion(40));
         all.put("KeysAnswer", new ControlMessage.KeysAnswer(41, "00ff"));
+        all.put("CheckupQuestion", new ControlMessage.CheckupQuestion(44, 7800, 40000));
+        all.put(
+                "CheckupAnswer",
+                new ControlMessage.CheckupAnswer(
+                        45, new Checkup(1, "ff", 7800, "::1", List.of(40000), List.of(new LocalUser("ann", 1000)), 2)));
         all.put("CommandsQuestion", new ControlMessage.CommandsQuestion(42));
         all.put(
                 "CommandsAnswer",

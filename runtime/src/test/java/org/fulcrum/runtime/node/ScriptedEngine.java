@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.fulcrum.runtime.abi.CpuFeatures;
@@ -251,5 +252,18 @@ public final class ScriptedEngine implements Engine {
     @Override
     public void stop(boolean ownStayAway) {
         closed = true;
+    }
+
+    @Override
+    public void onMoveEnd(BiConsumer<String, MoveResult> listener) {}
+
+    @Override
+    public long forwardedCalls() {
+        return 0;
+    }
+
+    @Override
+    public long lostProcesses() {
+        return 0;
     }
 }

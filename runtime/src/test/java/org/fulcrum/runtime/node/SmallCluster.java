@@ -26,6 +26,7 @@ import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
@@ -114,7 +115,8 @@ public final class SmallCluster implements AutoCloseable {
                         directory.resolve("sites"),
                         false,
                         Map.of(Role.ADMIN, List.of(System.getProperty("user.name"))),
-                        Optional.empty()));
+                        Optional.empty()),
+                Optional.empty());
         Node node = Node.start(
                 new LiveConfig(directory.resolve(name + ".properties"), Map.of(), config),
                 config.credentials(),
@@ -153,7 +155,7 @@ public final class SmallCluster implements AutoCloseable {
     }
 
     Path socket(String name) {
-        return directory.resolve(name).resolve(NodeConfig.SOCKET_NAME);
+        return directory.resolve(name).resolve(DefaultPaths.SOCKET_NAME);
     }
 
     public ScriptedEngine engine(String name) {

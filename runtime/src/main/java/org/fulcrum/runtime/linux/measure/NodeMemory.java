@@ -18,6 +18,12 @@ public record NodeMemory(long totalBytes, long freeBytes) {
         return read(proc, new CgroupLimits(proc)).freeBytes();
     }
 
+    /** Returns the memory within the control groups of a process. */
+    public static NodeMemory of(CgroupDirectories groups) {
+        Path proc = Path.of("/proc");
+        return read(proc, new CgroupLimits(groups, proc.resolve("pressure")));
+    }
+
     static NodeMemory read(Path proc, CgroupLimits limits) {
         String meminfo = KernelFiles.read(proc.resolve("meminfo"));
         long total = KernelText.sizeBytes(meminfo, "MemTotal:").orElse(0);

@@ -53,6 +53,7 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
             case ControlMessage.ReserveQuestion q ->
                 on(Action.NODE_REQUEST, node, "host " + q.request().process());
             case ControlMessage.FilesQuestion q -> on(Action.NODE_REQUEST, node, "compare files");
+            case ControlMessage.CheckupQuestion q -> on(Action.NODE_REQUEST, node, "doctor");
             case ControlMessage.MailQuestion q -> on(Action.NODE_REQUEST, node, "find a mailbox");
         };
     }

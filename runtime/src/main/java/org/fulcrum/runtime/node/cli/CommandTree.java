@@ -49,6 +49,7 @@ public final class CommandTree {
         verbs.put("node", () -> new NodeVerb(runner));
         verbs.put("join", JoinVerb::new);
         verbs.put("reload", ReloadVerb::new);
+        verbs.put("doctor", DoctorVerb::new);
         verbs.put("run", () -> passingOptionsOn(new RunVerb()));
         verbs.put("mpirun", () -> passingOptionsOn(new MpirunVerb()));
         verbs.put("ps", PsVerb::new);

@@ -12,7 +12,7 @@ import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.node.config.ConfigException;
 import org.fulcrum.runtime.node.join.JoinPlan;
 import org.fulcrum.runtime.node.join.SystemService;
-import org.fulcrum.runtime.node.socket.LocalClient;
+import org.fulcrum.runtime.node.socket.NodeStatus;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.TextFile;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +47,11 @@ final class JoinVerb implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Parameters(paramLabel = "FIRST", description = "Name or address of the first machine: HOST or HOST:PORT.")
-    private String first = "";
+    @Parameters(
+            paramLabel = "FIRST",
+            converter = SeedConverter.class,
+            description = "Name or address of the first machine: HOST or HOST:PORT.")
+    private @Nullable Seed first;
 
     @Option(
             names = "--config",
@@ -59,11 +62,10 @@ final class JoinVerb implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         CommandLine line = Objects.requireNonNull(spec).commandLine();
-        Seed seed = Seed.parse(first, Seed.DEFAULT_PORT)
-                .orElseThrow(() -> new CommandLine.ParameterException(line, "FIRST must be HOST or HOST:PORT"));
+
         Path file = Objects.requireNonNullElseGet(config, DefaultPaths::config);
         try {
-            join(file, JoinPlan.of(file, seed), line.getOut());
+            join(file, JoinPlan.of(file, Objects.requireNonNull(first)), line.getOut());
             return ExitStatus.DONE;
         } catch (ConfigException wrong) {
             line.getErr().println("fulcrum: " + wrong.getMessage());
@@ -111,6 +113,6 @@ final class JoinVerb implements Callable<Integer> {
     }
 
     private static JsonArray nodes(JoinPlan plan) {
-        return LocalClient.nodesSeenAt(plan.config().socketPath());
+        return NodeStatus.at(plan.config().socketPath()).map(NodeStatus::nodes).orElseGet(JsonArray::new);
     }
 }

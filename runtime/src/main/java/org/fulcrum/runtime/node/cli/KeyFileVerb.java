@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.fulcrum.runtime.node.socket.NoNodeException;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -26,12 +27,8 @@ abstract class KeyFileVerb implements Callable<Integer> {
     @Option(names = "--key", paramLabel = "FILE", description = "The cluster key (${DEFAULT-VALUE}).")
     private Path file = ClusterKey.DEFAULT_FILE;
 
-    @Option(
-            names = "--socket",
-            paramLabel = "PATH",
-            defaultValue = Verb.SOCKET_FROM_ENVIRONMENT,
-            description = "Socket of the local node (${DEFAULT-VALUE}).")
-    private Path socket = Verb.DEFAULT_SOCKET;
+    @Option(names = "--socket", paramLabel = "PATH", description = "Socket of the local node (${DEFAULT-VALUE}).")
+    private Path socket = DefaultPaths.socket();
 
     /** Carries out the verb, and returns the text to print. */
     abstract String run(Path keyFile) throws IOException;

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.fulcrum.runtime.node.socket.NoNodeException;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,8 +24,6 @@ import picocli.CommandLine.Spec;
 /** The common part of all verbs that send requests to the local node. */
 @Command(mixinStandardHelpOptions = true)
 abstract class Verb implements Callable<Integer> {
-    static final String SOCKET_FROM_ENVIRONMENT = "${env:FULCRUM_SOCKET:-/run/fulcrum/fulcrum.sock}";
-    static final Path DEFAULT_SOCKET = Path.of("/run/fulcrum/fulcrum.sock");
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -32,9 +31,8 @@ abstract class Verb implements Callable<Integer> {
     @Option(
             names = "--socket",
             paramLabel = "PATH",
-            defaultValue = SOCKET_FROM_ENVIRONMENT,
             description = "Socket of the local node (${DEFAULT-VALUE}); FULCRUM_SOCKET changes the default.")
-    private Path socket = DEFAULT_SOCKET;
+    private Path socket = DefaultPaths.socket();
 
     @Option(names = "--json", description = "Print JSON for scripts instead of text for people.")
     private boolean json;
@@ -72,13 +70,17 @@ abstract class Verb implements Callable<Integer> {
     }
 
     final void print(JsonElement element) {
-        out().println(PlainText.ofJson(new GsonBuilder()
+        print(out(), element);
+    }
+
+    static void print(PrintWriter out, JsonElement element) {
+        out.println(PlainText.ofJson(new GsonBuilder()
                 .setPrettyPrinting()
                 .serializeNulls()
                 .disableHtmlEscaping()
                 .create()
                 .toJson(element)));
-        out().flush();
+        out.flush();
     }
 
     /**

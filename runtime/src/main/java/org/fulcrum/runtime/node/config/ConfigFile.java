@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,6 +66,8 @@ public final class ConfigFile {
             "stop.guests",
             "stop.own",
             "record.directory",
+            "metrics.port",
+            "metrics.address",
             "security",
             "cluster.key",
             "tls.certificate",
@@ -148,8 +151,8 @@ public final class ConfigFile {
                 port("cluster.port", Seed.DEFAULT_PORT),
                 port("stream.port", Seed.DEFAULT_PORT + 1),
                 seeds,
-                Path.of(value("run.directory", NodeConfig.DEFAULT_RUN_DIRECTORY.toString())),
-                Path.of(value("state.directory", NodeConfig.DEFAULT_STATE_DIRECTORY.toString())),
+                Path.of(value("run.directory", DefaultPaths.runDirectory().toString())),
+                Path.of(value("state.directory", DefaultPaths.stateDirectory().toString())),
                 isObserver(),
                 matching("warm.up", "yes", "yes|no", "yes or no").equals("yes"),
                 speed(),
@@ -166,7 +169,22 @@ public final class ConfigFile {
                                 .equals("stay")),
                 path("record.directory"),
                 jobRules(),
-                security());
+                security(),
+                metrics(address));
+    }
+
+    private Optional<InetSocketAddress> metrics(String bindAddress) throws ConfigException {
+        if (matching("metrics.port", "off", "off|[1-9][0-9]*", "a TCP port or off")
+                .equals("off")) {
+            return Optional.empty();
+        }
+        InetSocketAddress address =
+                new InetSocketAddress(value("metrics.address", bindAddress), port("metrics.port", 0));
+        if (address.isUnresolved()) {
+            throw new ConfigException(
+                    file, "metrics.address", address.getHostString(), "an IP address of this machine");
+        }
+        return Optional.of(address);
     }
 
     private SecuritySettings security() throws ConfigException {

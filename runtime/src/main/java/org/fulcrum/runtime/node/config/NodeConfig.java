@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.config;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
@@ -52,6 +54,7 @@ import org.fulcrum.runtime.security.SecuritySettings;
  *     heartbeat; default: no records
  * @param jobRules {@code run.home} and {@code run.accept}: jobs that start with another home node
  * @param security keys, roles and the audit log
+ * @param metrics {@code metrics.address} and {@code metrics.port}: where Prometheus reads the metrics; default: nowhere
  */
 public record NodeConfig(
         String name,
@@ -74,7 +77,8 @@ public record NodeConfig(
         StopRules stopRules,
         Optional<Path> recordDirectory,
         JobRules jobRules,
-        SecuritySettings security) {
+        SecuritySettings security,
+        Optional<InetSocketAddress> metrics) {
     /**
      * Decides where processes continue when the node stops normally.
      *
@@ -88,15 +92,6 @@ public record NodeConfig(
         public static final StopRules DEFAULT = new StopRules(true, false);
     }
 
-    /** Default value of {@link #runDirectory}. */
-    public static final Path DEFAULT_RUN_DIRECTORY = Path.of("/run/fulcrum");
-
-    /** Default value of {@link #stateDirectory}. */
-    public static final Path DEFAULT_STATE_DIRECTORY = Path.of("/var/lib/fulcrum");
-
-    /** Name of the local socket in the run directory. */
-    public static final String SOCKET_NAME = "fulcrum.sock";
-
     /** Copies the lists. */
     public NodeConfig {
         seeds = List.copyOf(seeds);
@@ -106,7 +101,7 @@ public record NodeConfig(
 
     /** Returns the path of the local socket. */
     public Path socketPath() {
-        return runDirectory.resolve(SOCKET_NAME);
+        return runDirectory.resolve(DefaultPaths.SOCKET_NAME);
     }
 
     /** Returns the path of the audit log. */

@@ -13,7 +13,7 @@ public final class OwnAddress {
     private OwnAddress() {}
 
     /** Returns whether a host name belongs to the address {@code bindAddress}. Returns false for an unknown name. */
-    static boolean resolvesTo(String host, String bindAddress) {
+    public static boolean resolvesTo(String host, String bindAddress) {
         try {
             return InetAddress.getByName(host).equals(InetAddress.getByName(bindAddress));
         } catch (UnknownHostException unknown) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.linux.NativePrograms;
+import org.fulcrum.runtime.platform.DefaultPaths;
 
 /**
  * The directory of the programs and libraries that a node unpacks and executes: {@code bin} in its state directory. If
@@ -21,7 +22,7 @@ public final class ProgramDirectory {
      */
     public static Path of(NodeConfig config) throws IOException {
         return NativePrograms.executableDirectory(
-                Stream.of(config.stateDirectory(), config.runDirectory(), NodeConfig.DEFAULT_STATE_DIRECTORY)
+                Stream.of(config.stateDirectory(), config.runDirectory(), DefaultPaths.stateDirectory())
                         .map(place -> place.resolve(NAME))
                         .toList());
     }

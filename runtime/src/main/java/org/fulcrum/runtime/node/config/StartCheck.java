@@ -4,28 +4,26 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.linux.KernelFeatures;
 import org.fulcrum.runtime.linux.NativePrograms;
-import org.fulcrum.runtime.node.cli.ExitStatus;
+import org.fulcrum.runtime.node.config.Diagnosis.Level;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.fulcrum.runtime.node.socket.NoNodeException;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 
-/** Checks everything that a node needs to start, without starting a node. Prints one line per check. */
+/** Checks everything that a node needs to start, without starting a node. */
 public final class StartCheck {
-    private static final String CANNOT_START = "NO, the node cannot start: ";
-
     private final NodeConfig config;
-    private final PrintWriter out;
-    private boolean canStart = true;
+    private final List<Diagnosis> results = new ArrayList<>();
 
-    private StartCheck(NodeConfig config, PrintWriter out) {
+    private StartCheck(NodeConfig config) {
         this.config = config;
-        this.out = out;
     }
 
     /** A step in the start of a node. */
@@ -33,39 +31,71 @@ public final class StartCheck {
         void run() throws IOException;
     }
 
-    /** Runs all checks. Returns {@link ExitStatus#CONFIG} if a node would not start. */
-    public static int run(NodeConfig config, PrintWriter out) {
-        StartCheck check = new StartCheck(config, out);
+    /** Prints one line per check. Returns whether a node would start. */
+    public static boolean print(NodeConfig config, PrintWriter out) {
+        List<Diagnosis> results = run(config);
+        results.forEach(result -> out.println(verdict(result.level()) + "  " + result.text()));
+        out.flush();
+        return results.stream().noneMatch(result -> result.level() == Level.ERROR);
+    }
+
+    private static String verdict(Level level) {
+        return switch (level) {
+            case OK -> "yes";
+            case NOTE -> "no, the node works without it: ";
+            case WARNING -> "no, the node accepts no guests: ";
+            case ERROR -> "NO, the node cannot start: ";
+        };
+    }
+
+    /** Runs all checks. With an error among the results, a node would not start. */
+    public static List<Diagnosis> run(NodeConfig config) {
+        StartCheck check = new StartCheck(config);
         check.checkDirectories();
-        check.attempt("key and certificate", config::credentials);
+        check.attempt(
+                "key",
+                "key and certificate",
+                config::credentials,
+                "copy the key from another node with `scp -p`; only its owner may have access");
         check.checkPorts();
         if (!config.observer()) {
             check.checkKernel();
         }
-        out.flush();
-        return check.canStart ? ExitStatus.DONE : ExitStatus.CONFIG;
+        return check.results;
     }
 
-    private void attempt(String name, Step step) {
+    private void attempt(String check, String name, Step step, String fix) {
         try {
             step.run();
-            out.println("yes  " + name);
+            results.add(Diagnosis.ok(check, name));
         } catch (IOException failed) {
-            canStart = false;
-            out.println(CANNOT_START + "  " + name + ": " + failed.getMessage());
+            String cause = failed instanceof AccessDeniedException ? "permission denied" : failed.getMessage();
+            results.add(Level.ERROR.of(check, name + ": " + cause, fix));
         }
     }
 
     private void checkDirectories() {
-        attempt("run.directory " + config.runDirectory(), () -> checkWritable(config.runDirectory()));
-        attempt("state.directory " + config.stateDirectory(), () -> ProgramDirectory.useForLibraries(config));
+        checkDirectory("run.directory", config.runDirectory(), () -> {
+            DefaultPaths.createRunDirectory(config.runDirectory());
+            checkWritable(config.runDirectory());
+        });
+        checkDirectory("state.directory", config.stateDirectory(), () -> ProgramDirectory.useForLibraries(config));
         config.security()
                 .auditFile()
-                .ifPresent(file -> attempt(
-                        "audit.file " + file,
+                .ifPresent(file -> checkDirectory(
+                        "audit.file",
+                        file,
                         () -> checkWritable(file.toAbsolutePath().resolveSibling(""))));
         config.recordDirectory()
-                .ifPresent(directory -> attempt("record.directory " + directory, () -> checkWritable(directory)));
+                .ifPresent(directory -> checkDirectory("record.directory", directory, () -> checkWritable(directory)));
+    }
+
+    private void checkDirectory(String key, Path path, Step step) {
+        attempt(
+                "permissions",
+                key + " " + path,
+                step,
+                "correct the owner and the mount options, or set " + key + " to another place");
     }
 
     private static void checkWritable(Path directory) throws IOException {
@@ -76,7 +106,8 @@ public final class StartCheck {
     /** Checks that the ports are free. Skips this check if a node with this configuration is already running. */
     private void checkPorts() {
         if (isNodeRunning()) {
-            out.println("yes  a node with this configuration is already running; ports are not checked");
+            results.add(Diagnosis.ok(
+                    "ports", "a node with this configuration is already running, so its ports need not be free"));
             return;
         }
         checkPort("cluster.port", config.clusterPort());
@@ -97,8 +128,11 @@ public final class StartCheck {
 
     private void checkPort(String key, int port) {
         attempt(
+                "ports",
                 key + " " + port + " on " + config.bindAddress(),
-                () -> new ServerSocket(port, 1, InetAddress.getByName(config.bindAddress())).close());
+                () -> new ServerSocket(port, 1, InetAddress.getByName(config.bindAddress())).close(),
+                "stop the program that `ss -ltnp sport " + port + "` shows, or change " + key
+                        + "; bind.address must be an address of this machine");
     }
 
     private void checkKernel() {
@@ -107,20 +141,25 @@ public final class StartCheck {
             Path vessel = NativePrograms.unpack("fulcrum-vessel", ProgramDirectory.of(config));
             lacking.addAll(KernelFeatures.probe(config.kernelHide(), vessel));
         } catch (IOException noPrograms) {
-            out.println("?  kernel features are not checked, because there is no directory for programs");
-            return;
+            return; // the check of state.directory has reported this
         }
         for (KernelFeature feature : KernelFeature.values()) {
-            out.println((lacking.contains(feature) ? missingText(feature) : "yes") + "  " + feature.describe());
+            results.add(lacking.contains(feature) ? missing(feature) : Diagnosis.ok("kernel", feature.describe()));
         }
-        canStart &= lacking.stream().noneMatch(f -> f.need() == KernelFeature.Need.REQUIRED);
     }
 
-    private static String missingText(KernelFeature feature) {
-        return switch (feature.need()) {
-            case REQUIRED -> CANNOT_START;
-            case TO_HOST -> "no, the node accepts no guests: ";
-            case FASTER -> "no, the node works without it: ";
+    private Diagnosis missing(KernelFeature feature) {
+        Level level = switch (feature.need()) {
+            case REQUIRED -> Level.ERROR;
+            case TO_HOST -> Level.WARNING;
+            case FASTER -> Level.NOTE;
         };
+        return level.of(
+                "kernel",
+                feature.describe(),
+                config.kernelHide().contains(feature)
+                        ? "remove the feature from kernel.hide"
+                        : "use Linux " + feature.since()
+                                + " or later; a container, a chroot or a security module can also forbid the feature");
     }
 }

@@ -23,6 +23,9 @@ import org.fulcrum.runtime.security.Credentials;
  * @param isFirst whether this machine is the first of the cluster
  */
 public record JoinPlan(String text, NodeConfig config, boolean changed, boolean isFirst) {
+    /** The port for metrics follows cluster.port, stream.port and site.port. */
+    private static final int METRICS_PORT_DISTANCE = 3;
+
     private static final String NEW_FILE = """
     # The configuration of this node. `fulcrum node --help` lists the keys.
     """;
@@ -46,6 +49,9 @@ public record JoinPlan(String text, NodeConfig config, boolean changed, boolean 
                         .isEmpty()) {
             after = after.with("cluster.port", String.valueOf(first.port()))
                     .with("stream.port", String.valueOf(first.port() + 1));
+        }
+        if (!Files.exists(file)) {
+            after = after.with("metrics.port", String.valueOf(first.port() + METRICS_PORT_DISTANCE));
         }
         if (own.isEmpty()) {
             requireOpen(first);

@@ -41,6 +41,11 @@ public final class FramedRequests implements RequestStream {
     }
 
     @Override
+    public String peerAddress() throws IOException {
+        return stream.socket().peerAddress();
+    }
+
+    @Override
     public void send(byte[] message) throws IOException {
         stream.send(MESSAGE, 0, message);
     }

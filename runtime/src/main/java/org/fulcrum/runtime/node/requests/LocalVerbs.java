@@ -146,6 +146,7 @@ public final class LocalVerbs implements VerbHandler {
                 .forEach(job -> jobs.add(job.toString()));
         JsonObject answer = LocalReplies.ok("snapshot", snapshot);
         answer.add("startedHere", jobs);
+        answer.addProperty("runtimePid", ProcessHandle.current().pid());
         return answer;
     }
 

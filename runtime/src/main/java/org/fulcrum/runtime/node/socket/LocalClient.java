@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.socket;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
@@ -15,8 +14,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The client side of a node's local socket. Not thread-safe. */
@@ -46,21 +43,6 @@ public final class LocalClient implements AutoCloseable {
             }
         } catch (IOException | RuntimeException unreachable) {
             throw new NoNodeException(socket, unreachable);
-        }
-    }
-
-    /** Returns the members that a node sees, including itself. Returns none if the node does not answer within 15 s. */
-    public static JsonArray nodesSeenAt(Path socket) {
-        JsonObject request = new JsonObject();
-        request.addProperty("verb", "snapshot");
-        try (LocalClient node = connect(socket)) {
-            CompletableFuture.delayedExecutor(15, TimeUnit.SECONDS).execute(node::close);
-            JsonObject answer = node.ask(request, progress -> {});
-            return answer.has("snapshot")
-                    ? answer.getAsJsonObject("snapshot").getAsJsonArray("nodes")
-                    : new JsonArray();
-        } catch (IOException silent) {
-            return new JsonArray();
         }
     }
 

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.fulcrum.runtime.node.socket.NoNodeException;
+import org.fulcrum.runtime.platform.DefaultPaths;
 
 /** A process of ssh that forwards a Unix socket in a private directory to the socket of a node. It opens no port. */
 final class SshTunnel implements AutoCloseable {
@@ -35,7 +35,7 @@ final class SshTunnel implements AutoCloseable {
         String[] hostAndPath = login.split(":(?=/)", 2);
         String remote = hostAndPath.length == 2
                 ? hostAndPath[1]
-                : NodeConfig.DEFAULT_RUN_DIRECTORY + "/" + NodeConfig.SOCKET_NAME;
+                : DefaultPaths.SYSTEM_RUN_DIRECTORY + "/" + DefaultPaths.SOCKET_NAME;
         Path directory = Files.createTempDirectory("fulcrum-ssh");
         SshTunnel tunnel;
         try {

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
@@ -100,7 +101,8 @@ class ConfigFileTest {
                                         List.of("ann"),
                                         Role.VIEWER,
                                         List.of()),
-                                Optional.of(Path.of("/var/a")))),
+                                Optional.of(Path.of("/var/a"))),
+                        Optional.empty()),
                 config);
     }
 
@@ -114,8 +116,8 @@ class ConfigFileTest {
                 7800,
                 7801,
                 List.of(),
-                Path.of("/run/fulcrum"),
-                Path.of("/var/lib/fulcrum"),
+                DefaultPaths.runDirectory(),
+                DefaultPaths.stateDirectory(),
                 false,
                 true,
                 OptionalDouble.empty(),
@@ -128,7 +130,8 @@ class ConfigFileTest {
                 NodeConfig.StopRules.DEFAULT,
                 Optional.empty(),
                 JobRules.DEFAULT,
-                SecuritySettings.DEFAULT);
+                SecuritySettings.DEFAULT,
+                Optional.empty());
         assertEquals(expected, config);
     }
 

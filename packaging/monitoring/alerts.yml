@@ -1,0 +1,75 @@
+# Alert rules for Prometheus. The scrape job of the nodes must have the name "fulcrum".
+groups:
+  - name: fulcrum
+    rules:
+      - alert: FulcrumNodeDown
+        expr: up{job="fulcrum"} == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The node at {{ $labels.instance }} does not answer."
+          description: "Its programs on other nodes die after five minutes without it. Run `fulcrum doctor` there."
+
+      - alert: FulcrumProgramLost
+        expr: fulcrum_programs{state="lost"} > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has lost programs with their host."
+          description: "`fulcrum ps` shows them for five minutes, and `journalctl -u fulcrum` shows the cause."
+
+      - alert: FulcrumClusterSplit
+        expr: |
+          sum by (job, instance) (fulcrum_nodes) * on (job, instance) group_left (site) fulcrum_node_info
+            < on (job, site) group_left () count by (job, site) (fulcrum_node_info)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} does not see all running nodes of its site."
+          description: "Run `fulcrum doctor` there."
+
+      - alert: FulcrumGossipOld
+        expr: fulcrum_gossip_age_seconds > 20
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} decides with old reports of other nodes."
+          description: "`fulcrum nodes` shows which node is silent."
+
+      - alert: FulcrumMovesRolledBack
+        expr: sum without (cause) (increase(fulcrum_moves_total{result="rolled_back"}[15m])) > 3
+        labels:
+          severity: warning
+        annotations:
+          summary: "Moves of the programs of {{ $labels.instance }} fail repeatedly."
+          description: "The programs continue where they were. `journalctl -u fulcrum` shows the causes."
+
+      - alert: FulcrumLongFreezes
+        expr: histogram_quantile(0.9, rate(fulcrum_move_frozen_seconds_bucket[30m])) > 10
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Moves freeze programs of {{ $labels.instance }} for more than 10 s."
+          description: "Check the network, or lower the aggressiveness with `fulcrum policy`."
+
+      - alert: FulcrumMemoryStall
+        expr: fulcrum_stall_ratio{resource="memory"} > 0.2
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Programs on {{ $labels.instance }} wait for memory."
+          description: "`fulcrum explain PID best` shows why a large program does not leave."
+
+      - alert: FulcrumCertificateExpiring
+        expr: fulcrum_certificate_expiry_timestamp_seconds - time() < 5 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within five days."
+          description: "Replace the file tls.certificate. The node reloads it automatically."

@@ -1,0 +1,31 @@
+# For `promtool test rules`: all eight alerts fire for the node "bad", and none for the node "good".
+rule_files: [../../../monitoring/alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="fulcrum",instance="bad"}', values: '0+0x60'}
+      - {series: 'up{job="fulcrum",instance="good"}', values: '1+0x60'}
+      - {series: 'fulcrum_programs{job="fulcrum",instance="bad",state="lost"}', values: '1+0x60'}
+      - {series: 'fulcrum_programs{job="fulcrum",instance="good",state="lost"}', values: '0+0x60'}
+      - {series: 'fulcrum_node_info{job="fulcrum",instance="bad",site="a"}', values: '1+0x60'}
+      - {series: 'fulcrum_node_info{job="fulcrum",instance="good",site="a"}', values: '1+0x60'}
+      - {series: 'fulcrum_nodes{job="fulcrum",instance="bad",state="open"}', values: '1+0x60'}
+      - {series: 'fulcrum_nodes{job="fulcrum",instance="good",state="open"}', values: '2+0x60'}
+      - {series: 'fulcrum_gossip_age_seconds{job="fulcrum",instance="bad"}', values: '40+0x60'}
+      - {series: 'fulcrum_gossip_age_seconds{job="fulcrum",instance="good"}', values: '2+0x60'}
+      - {series: 'fulcrum_moves_total{job="fulcrum",instance="bad",result="rolled_back"}', values: '0+1x60'}
+      - {series: 'fulcrum_moves_total{job="fulcrum",instance="good",result="rolled_back"}', values: '9+0x60'}
+      - {series: 'fulcrum_move_frozen_seconds_bucket{job="fulcrum",instance="bad",le="10.0"}', values: '0+0x60'}
+      - {series: 'fulcrum_move_frozen_seconds_bucket{job="fulcrum",instance="good",le="10.0"}', values: '0+1x60'}
+      - {series: 'fulcrum_move_frozen_seconds_bucket{job="fulcrum",instance="bad",le="30.0"}', values: '0+1x60'}
+      - {series: 'fulcrum_move_frozen_seconds_bucket{job="fulcrum",instance="good",le="30.0"}', values: '0+1x60'}
+      - {series: 'fulcrum_move_frozen_seconds_bucket{job="fulcrum",instance="bad",le="+Inf"}', values: '0+1x60'}
+      - {series: 'fulcrum_move_frozen_seconds_bucket{job="fulcrum",instance="good",le="+Inf"}', values: '0+1x60'}
+      - {series: 'fulcrum_stall_ratio{job="fulcrum",instance="bad",resource="memory"}', values: '0.5+0x60'}
+      - {series: 'fulcrum_stall_ratio{job="fulcrum",instance="good",resource="memory"}', values: '0.1+0x60'}
+      - {series: 'fulcrum_certificate_expiry_timestamp_seconds{job="fulcrum",instance="bad"}', values: '86400+0x60'}
+      - {series: 'fulcrum_certificate_expiry_timestamp_seconds{job="fulcrum",instance="good"}', values: '518400+0x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples: [{labels: '{instance="bad"}', value: 8}]

@@ -1,0 +1,99 @@
+package org.fulcrum.runtime.node.doctor;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.linux.KernelFiles;
+import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.node.config.Diagnosis;
+import org.fulcrum.runtime.node.config.Diagnosis.Level;
+
+/**
+ * Checks whether a runtime may trace programs and create namespaces, and lists what is missing without root.
+ *
+ * @param sysctls the directory {@code /proc/sys}
+ */
+record RightsCheck(Path sysctls, Consumer<Diagnosis> results) {
+    /** The capabilities that a runtime of root needs for the programs of other users, with their bits. */
+    private static final Map<String, Integer> CAPABILITIES = Map.of(
+            "CAP_CHOWN",
+            0,
+            "CAP_DAC_OVERRIDE",
+            1,
+            "CAP_KILL",
+            5,
+            "CAP_SETGID",
+            6,
+            "CAP_SETUID",
+            7,
+            "CAP_SYS_PTRACE",
+            19);
+
+    private static final String YAMA = "kernel.yama.ptrace_scope";
+
+    /** Checks a runtime, or a process that has the rights that the runtime would have. */
+    void run(int pid) {
+        boolean root = ProcFs.realId(pid, "Uid").orElse(0) == 0;
+        checkSysctls(root);
+        if (root) {
+            checkCapabilities(ProcFs.statusMask(pid, "CapEff"));
+        } else {
+            Stream.of(
+                            "the node manages and hosts only programs of its own user, and no guests of other sites",
+                            "the runtime cannot raise its priority, so moves take longer on a crowded node",
+                            "a program that is away does not see changes to deleted or foreign files that it maps",
+                            "shared anonymous memory moves with its unused pages, and only up to 256 MiB per mapping")
+                    .forEach(text -> results.accept(
+                            Level.NOTE.of("without-root", text, "if you need this, let root run the node")));
+        }
+    }
+
+    private void checkCapabilities(long mask) {
+        List<String> missing = CAPABILITIES.entrySet().stream()
+                .filter(entry -> (mask & 1L << entry.getValue()) == 0)
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+        results.accept(
+                missing.isEmpty()
+                        ? Diagnosis.ok("permissions", "the runtime has the capabilities for the programs of all users")
+                        : Level.ERROR.of(
+                                "permissions",
+                                "the runtime lacks " + String.join(", ", missing),
+                                "add them to CapabilityBoundingSet= of the service, or to the container"));
+    }
+
+    void checkSysctls(boolean root) {
+        String noNamespaces = "the runtime cannot use user namespaces";
+        reject("user.max_user_namespaces", "0", "15000", Level.ERROR, noNamespaces);
+        reject(YAMA, "3", "0", Level.ERROR, "no program can move, and only a reboot lowers this value");
+        if (!root) {
+            reject(YAMA, "2", "0", Level.ERROR, "only root can move programs");
+            reject(
+                    YAMA,
+                    "1",
+                    "0",
+                    Level.WARNING,
+                    "programs of `fulcrum run` move, but their children and adopted programs cannot");
+            reject("kernel.unprivileged_userns_clone", "0", "1", Level.ERROR, noNamespaces);
+            reject(
+                    "kernel.apparmor_restrict_unprivileged_userns",
+                    "1",
+                    "0",
+                    Level.WARNING,
+                    noNamespaces + ", unless an AppArmor profile allows this");
+        }
+    }
+
+    private void reject(String name, String bad, String good, Level level, String effect) {
+        if (KernelFiles.read(sysctls.resolve(name.replace('.', '/'))).strip().equals(bad)) {
+            results.accept(level.of(
+                    "permissions",
+                    name + " is " + bad + ": " + effect,
+                    "as root, add " + name + "=" + good
+                            + " to /etc/sysctl.d/90-fulcrum.conf, and run `sysctl --system`"));
+        }
+    }
+}
