@@ -54,8 +54,15 @@ unshare --net sh -c 'ip link set lo up && exec "$@"' sh "$java" "${flags[@]}" -X
   -jar "$jar" node --config "$work/node.properties" >"$work/log" 2>&1 9>&- &
 node=$!
 until_done "$start_seconds" up_or_ended || true
-"$java" "${flags[@]}" -XX:AOTCacheOutput="$work/cli.aot" -jar "$jar" nodes --json --socket "$work/run/fulcrum.sock" \
-  >>"$work/log" 2>&1 9>&- || true
+# The node manages one program, so that the commands have something to print.
+export FULCRUM_SOCKET=$work/run/fulcrum.sock
+sleep "$start_seconds" >/dev/null 2>&1 9>&- &
+program=$!
+"$java" "${flags[@]}" -XX:AOTCacheOutput="$work/cli.aot" -cp "$jar" org.fulcrum.runtime.node.TrainingRun \
+  --version --help 'ps --help' 'ps --wrong' "adopt $program" "class $program normal" "explain $program" \
+  "migrate $program best" {nodes,ps,sites,policy,decisions,events,'top --once','key status'}{,' --json'} \
+  'drain trainee --plan' 'cordon trainee' 'undrain trainee' >>"$work/log" 2>&1 9>&- || true
+kill "$program" 2>/dev/null || true
 kill "$node" 2>/dev/null || true
 until_done "$end_seconds" ended || kill -9 "$node" 2>/dev/null || true
 node=

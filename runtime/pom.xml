@@ -91,24 +91,6 @@
     <build>
         <plugins>
             <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>exec-maven-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>release</id>
-                        <phase>process-classes</phase>
-                        <goals>
-                            <goal>exec</goal>
-                        </goals>
-                        <configuration>
-                            <toolchain>none</toolchain>
-                            <executable>${project.basedir}/../packaging/release.sh</executable>
-                            <outputFile>${project.build.outputDirectory}/org/fulcrum/runtime/api/release.properties</outputFile>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
                 <executions>
@@ -225,6 +207,40 @@
                                     </excludes>
                                 </filter>
                             </filters>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>exec-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>release</id>
+                        <phase>process-classes</phase>
+                        <goals>
+                            <goal>exec</goal>
+                        </goals>
+                        <configuration>
+                            <toolchain>none</toolchain>
+                            <executable>${project.basedir}/../packaging/release.sh</executable>
+                            <outputFile>${project.build.outputDirectory}/org/fulcrum/runtime/api/release.properties</outputFile>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- Changes the jar of the shade plugin, so this plugin must come after it. -->
+                        <id>upgrade-picocli</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>exec</goal>
+                        </goals>
+                        <configuration>
+                            <executable>java</executable>
+                            <arguments>
+                                <argument>-XX:TieredStopAtLevel=1</argument>
+                                <argument>${project.basedir}/../packaging/src/main/java/org/fulcrum/startup/PicocliUpgrade.java</argument>
+                                <argument>${project.build.directory}/fulcrum-runtime.jar</argument>
+                            </arguments>
                         </configuration>
                     </execution>
                 </executions>

@@ -36,7 +36,7 @@ stage_node() {
   caches=$("$repository/packaging/train.sh" "$home/java/bin/java" "$home/fulcrum-runtime.jar")
   files "$home" "$caches"/{cli,node}.aot
   rm -r "$caches"
-  [ ! -d "$repository/packaging/service" ] || files "$usr/lib/systemd/system" "$repository"/packaging/service/*
+  files "$usr/lib/systemd/system" "$repository"/packaging/service/*
   [ ! -d "$repository/packaging/monitoring" ] || files "$usr/share/fulcrum/monitoring" "$repository"/packaging/monitoring/*
   files "$usr/share/doc/$package" "$repository"/docs/*.*
   add_manuals fulcrum

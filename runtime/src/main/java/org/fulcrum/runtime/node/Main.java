@@ -28,11 +28,14 @@ public final class Main {
 
     /** Runs the command in the arguments, and ends the JVM with the exit status of the command. */
     public static void main(String[] args) {
+        System.exit(execute(args));
+    }
+
+    static int execute(String[] args) {
         // Locale.ROOT formats numbers with the digits 0 to 9. Some locales use other digits, which the kernel, JGroups
         // and other nodes could not read.
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
-        int status = CommandTree.execute(Main::runNode, args);
-        System.exit(status);
+        return CommandTree.execute(Main::runNode, args);
     }
 
     private static int runNode(NodeRunner.NodeOptions options, PrintWriter out, PrintWriter err) {

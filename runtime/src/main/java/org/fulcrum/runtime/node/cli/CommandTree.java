@@ -38,6 +38,9 @@ public final class CommandTree {
      * annotations of all verbs takes longer than most commands.
      */
     public static int execute(NodeRunner runner, String... args) {
+        if (List.of(args).equals(List.of("--version"))) {
+            return withVerbs(List.of()).execute(args);
+        }
         Map<String, Supplier<Object>> verbs = verbs(runner);
         Supplier<Object> named = args.length == 0 ? null : verbs.get(args[0]);
         return withVerbs(named == null ? verbs.values() : List.of(named)).execute(args);
