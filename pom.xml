@@ -29,6 +29,8 @@
         <!-- javac runs in Maven's JVM if this is a JDK 25 or later; see the profile "older-maven-jvm". -->
         <javac.fork>false</javac.fork>
         <javac.tiers>1</javac.tiers>
+        <!-- Runs steps of the build that need JDK 25. A name without a path means the toolchain's program. -->
+        <build.java>${java.home}/bin/java</build.java>
         <!-- A JVM to start Fulcrum with. LaunchTest checks what an old one says. -->
         <launch.jvm>${java.home}</launch.jvm>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -425,6 +427,7 @@
             </activation>
             <properties>
                 <javac.fork>true</javac.fork>
+                <build.java>java</build.java>
             </properties>
             <build>
                 <pluginManagement>

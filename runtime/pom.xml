@@ -235,7 +235,7 @@
                             <goal>exec</goal>
                         </goals>
                         <configuration>
-                            <executable>java</executable>
+                            <executable>${build.java}</executable>
                             <arguments>
                                 <argument>-XX:TieredStopAtLevel=1</argument>
                                 <argument>${project.basedir}/../packaging/src/main/java/org/fulcrum/startup/PicocliUpgrade.java</argument>

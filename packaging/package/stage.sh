@@ -29,7 +29,7 @@ stage_node() {
   programs "$home/bin" "$native"/fulcrum-{run,mpirun,job,self}
   files "$home/bin/openmpi" "$native"/openmpi/*.so
   gcc -O2 -s -std=gnu11 -Wall -Wextra -Werror -o "$home/bin/fulcrum" "$here/fulcrum.c"
-  mkdir "$usr/bin"
+  mkdir -p "$usr/bin" "$usr/../etc/fulcrum" # the key is copied there before the first start
   ln -s ../lib/fulcrum/bin/fulcrum{,-run,-mpirun,-self} "$usr/bin/"
   add_java "$home" "$runtime_modules"
   # The caches stay valid in another directory while the jar keeps its size and time. dpkg and rpm preserve both.

@@ -75,8 +75,8 @@ public final class Bench {
 
             Measures Fulcrum on this machine, in a separate lab of two nodes. Most values are compared with a baseline,
             which is measured in the same run and between the same nodes. Prints a table and writes the results to
-            packaging/bench/results. Each sweep and MPI bench has its own file there. The file "latest" contains the
-            results of all other benches, and is written only if all benches have run.
+            packaging/bench/results. The benches from "commands" on have their own files there. The file "latest"
+            has the results of all other benches, and is written only if all benches have run.
 
               --only NAME   run only this bench; can be repeated, and the word --only can be omitted
               --quick       use fewer repetitions, and do not write the results to files

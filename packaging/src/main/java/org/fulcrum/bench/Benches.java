@@ -62,6 +62,7 @@ final class Benches {
 
     /** Benches that have their own result files. */
     static final List<NamedBench> WITH_OWN_FILES = List.of(
+            new NamedBench("commands", "time of the installed commands", benches -> CommandBench.measure()),
             new NamedBench(
                     "sweep",
                     "twelve short jobs that start on one node, compared with GNU parallel; takes 18 minutes",

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The packages of the current build. They are created once per JVM. Thread-safe. */
 final class Packages {
+    static final List<String> NAMES = List.of("fulcrum-node", "fulcrum-console", "fulcrum-dev");
+
     /** Names a directory with existing packages, which are then tested instead. */
     private static final String PROPERTY = "fulcrum.test.packages";
 

@@ -1,0 +1,200 @@
+package org.fulcrum.install;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.fulcrum.install.Instructions.Step;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.Waits;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three clean Debian systems with systemd and without access to a mirror follow {@code docs/getting-started.md}. */
+@Tag("lab")
+@Tag("packaging.package")
+@Tag("packaging.service")
+@Tag("runtime.node.join")
+class GettingStartedTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String RUNTIME_PID = "systemctl show --value -p MainPID fulcrum";
+
+    private final Instructions page = new Instructions(Checkout.DIRECTORY.resolve("docs/getting-started.md"));
+    private final Lab lab = Machine.startLab("getting-started", 3);
+    private final Machine n1 = new Machine(lab, "n1");
+    private final Machine n2 = new Machine(lab, "n2");
+    private final List<Machine> machines = List.of(n1, n2, new Machine(lab, "n3"));
+    private final List<String> printed = new CopyOnWriteArrayList<>();
+    private int pid;
+
+    GettingStartedTest() throws IOException {}
+
+    @AfterEach
+    void endLab() {
+        lab.close();
+    }
+
+    @Test
+    void programSurvivesMoveUpgradeAndRemoval(@TempDir Path work) throws IOException {
+        install();
+        formCluster();
+        startProgram();
+        follow("Move the program");
+        assertCountsOn("n2");
+        upgrade(newerPackage(work));
+        stopHostWithoutItsFiles();
+        remove();
+        assertEquals(List.of(), page.remaining());
+    }
+
+    private void install() throws IOException {
+        // Maven is already running, so Packages does only the part of this command that follows the build.
+        assertEquals("./fulcrum package", page.next("Build the packages").commands());
+        for (Machine machine : machines) {
+            machine.upload(Packages.deb("fulcrum-node"));
+        }
+        follow("Install");
+        assertEquals("0", n1.run(RUNTIME_PID));
+    }
+
+    private void formCluster() {
+        String key = n1.run("""
+                ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519
+                echo 'StrictHostKeyChecking accept-new' >.ssh/config
+                cat .ssh/id_ed25519.pub""");
+        machines.forEach(machine -> machine.run("mkdir -p .ssh; echo '" + key + "' >.ssh/authorized_keys"));
+        follow("Form the cluster");
+        follow("Form the cluster");
+        awaitCluster();
+        assertEquals("enabled", n1.run("systemctl is-enabled fulcrum"));
+        follow("Check the cluster");
+    }
+
+    private void startProgram() {
+        Step step = page.next("Start a program");
+        Process terminal = lab.startCommand(step.place(), "bash", "-c", step.commands());
+        Thread.ofPlatform().daemon().start(() -> terminal.inputReader().lines().forEach(printed::add));
+        Waits.until(
+                "the program is listed", TIMEOUT, () -> !n1.node().processes().isEmpty());
+        pid = n1.node().processes().getFirst().get("pid").getAsInt();
+        assertCountsOn("n1");
+    }
+
+    /** Returns a package with the same files and a higher version. dpkg replaces each file nevertheless. */
+    private static Path newerPackage(Path work) {
+        Path newer = work.resolve("fulcrum-node_newer_amd64.deb");
+        String tree = work.resolve("tree").toString();
+        Checkout.run("dpkg-deb", "--raw-extract", Packages.deb("fulcrum-node").toString(), tree);
+        Checkout.run("sed", "-i", "/^Version:/s/$/.1/", tree + "/DEBIAN/control");
+        Checkout.run("dpkg-deb", "-Znone", "--build", tree, newer.toString());
+        return newer;
+    }
+
+    private void upgrade(Path newer) throws IOException {
+        Step step = page.next("Upgrade");
+        for (Machine machine : machinesOf(step)) {
+            String oldRuntime = machine.run(RUNTIME_PID);
+            machine.run("rm fulcrum-node_*.deb");
+            machine.upload(newer);
+            machine.run(step.commands());
+            machine.run("systemctl is-active fulcrum");
+            assertNotEquals(oldRuntime, machine.run(RUNTIME_PID));
+            assertStoppedCleanly(machine);
+            awaitCluster();
+            if (machine.equals(n1)) {
+                assertCountsOn("n2");
+            }
+        }
+        assertCounts();
+    }
+
+    /**
+     * In a real upgrade, the new jar and the new Java do not fit the old JVM. So the JVM must stop without its files.
+     */
+    private void stopHostWithoutItsFiles() {
+        n1.run("fulcrum migrate " + pid + " n2");
+        n2.run("mv /usr/lib/fulcrum{,.away}; systemctl stop fulcrum; mv /usr/lib/fulcrum{.away,}");
+        assertStoppedCleanly(n2);
+        assertCounts();
+    }
+
+    private void remove() {
+        if (!host().equals("n3")) {
+            n1.run("fulcrum migrate " + pid + " n3");
+        }
+        follow("Remove");
+        assertCounts();
+        for (Machine machine : machines) {
+            assertStoppedCleanly(machine);
+            assertEquals("", machine.attempt("pgrep -l 'java|fulcrum'").text());
+            machine.run("test ! -e /usr/lib/fulcrum; ls /etc/fulcrum/{cluster.key,node.properties}");
+        }
+        follow("Purge");
+        for (Machine machine : machines) {
+            assertEquals("", machine.run("find /etc /usr /var /run /tmp /dev/shm -iname '*fulcrum*'"));
+        }
+    }
+
+    private void follow(String heading) {
+        Step step = page.next(heading);
+        machinesOf(step).forEach(machine -> machine.run(step.commands().replace("4711", String.valueOf(pid))));
+    }
+
+    private List<Machine> machinesOf(Step step) {
+        List<Machine> named = machines.stream().filter(step::runsOn).toList();
+        assertFalse(named.isEmpty(), "unknown place: " + step);
+        return named;
+    }
+
+    private void awaitCluster() {
+        for (Machine from : machines) {
+            for (Machine to : machines) {
+                Waits.until(
+                        from.name() + " sees " + to.name(),
+                        TIMEOUT,
+                        () -> from.node().sees(to.name()));
+            }
+        }
+    }
+
+    private static void assertStoppedCleanly(Machine machine) {
+        String log = machine.run("journalctl --sync; journalctl -u fulcrum");
+        assertTrue(log.contains("Deactivated successfully"), log);
+        assertFalse(
+                Pattern.compile("Failed with result|Exception in thread|java\\.lang\\.\\w+Error")
+                        .matcher(log)
+                        .find(),
+                log);
+    }
+
+    private String host() {
+        return n1.node()
+                .process("n1", pid)
+                .map(process -> process.get("node").getAsString())
+                .orElse("no node");
+    }
+
+    private void assertCountsOn(String node) {
+        assertCounts();
+        Waits.until("the program is on " + node, TIMEOUT, () -> host().equals(node), this::host);
+    }
+
+    /** Asserts that the program prints further numbers, and that it has neither skipped nor repeated a number. */
+    private void assertCounts() {
+        int count = printed.size() + 2;
+        Waits.until("the program counts", TIMEOUT, () -> printed.size() >= count, () -> n1.run("journalctl -n 40"));
+        assertEquals(
+                IntStream.range(0, count).mapToObj(String::valueOf).toList(),
+                printed.stream().limit(count).toList());
+    }
+}
