@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Creates caches of the classes in the runtime's jar (JEP 514). With them, a node and the command line start in two
-# thirds of the time. Run as `train.sh JAVA JAR`. Writes two caches next to the jar, unless there are newer ones, and
+# Creates caches of the classes in the runtime's jar (JEP 514). With them, a node and the command line start much
+# faster. Run as `train.sh JAVA JAR`. Writes two caches next to the jar, unless there are newer ones, and
 # prints their directory. Without root, or if the JVM does not support such caches, writes nothing. Everything also
 # works without caches.
 set -euo pipefail
@@ -8,7 +8,7 @@ set -euo pipefail
 readonly java=$1 jar=$2
 readonly start_seconds=60
 readonly end_seconds=60
-readonly flags=("@${BASH_SOURCE[0]%/*}/jvm/cli.options")
+readonly flags=("@${BASH_SOURCE[0]%/*}/jvm/common.options")
 
 # A cache can be used by only one JVM. ./fulcrum finds the cache by the same name.
 place=$(dirname "$jar")/aot-$(cat "${java%/bin/java}/release" - <<<"$java" | cksum | cut -d' ' -f1)

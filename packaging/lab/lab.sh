@@ -509,7 +509,7 @@ copy_programs() {
     [ -e "$jar" ] || die 1 "$jar does not exist; run ./fulcrum build first"
     aot=$("$repository/packaging/train.sh" "$java" "$jar")
     cp -p "$jar" "$state/lib/" # with its time, because the caches belong to this jar
-    cp "$repository"/packaging/jvm/{cli,node}.options "$state/lib/"
+    cp "$repository"/packaging/jvm/{common,cli,node}.options "$state/lib/"
     find "$aot" -name '*.aot' -exec cp {} "$state/lib/" \; 2>/dev/null || true
     cp "$repository"/native-btl/target/native/fulcrum-{run,self,mpirun} "$state/bin/"
     cp -r "$repository"/native-btl/target/native/openmpi "$state/bin/"
@@ -529,12 +529,12 @@ node)
     cache=$state/lib/node.aot
     ;;
 *)
-    set -- -jar "$state/lib/fulcrum-runtime.jar" "\$@"
+    set -- "@$state/lib/cli.options" -jar "$state/lib/fulcrum-runtime.jar" "\$@"
     cache=$state/lib/cli.aot
     ;;
 esac
 [ ! -e "\$cache" ] || set -- -XX:AOTCache="\$cache" "\$@"
-exec "$java" "@$state/lib/cli.options" \${FULCRUM_JVM_OPTIONS:-} "\$@"
+exec "$java" "@$state/lib/common.options" \${FULCRUM_JVM_OPTIONS:-} "\$@"
 TEXT
     chmod +x "$state/bin/fulcrum"
   fi

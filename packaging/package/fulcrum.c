@@ -58,11 +58,8 @@ static int become_jvm(bool node, int argc, char **argv)
 	char **words = require(calloc(MAX_OWN_WORDS + strlen(options) + argc, sizeof(*words)), "allocate memory");
 	char **next = words + 1;
 
-	*next++ = installed("@", "cli.options");
-	if (node) {
-		*next++ = installed("@", "node.options");
-		setenv("MALLOC_ARENA_MAX", "2", true); /* few arenas keep an idle node small */
-	}
+	*next++ = installed("@", "common.options");
+	*next++ = installed("@", node ? "node.options" : "cli.options");
 	*next++ = installed("-XX:AOTCache=", node ? "node.aot" : "cli.aot");
 	for (char *option = strtok(options, " \t\n"); option != NULL; option = strtok(NULL, " \t\n"))
 		*next++ = option;
@@ -70,6 +67,8 @@ static int become_jvm(bool node, int argc, char **argv)
 	*next++ = installed("", "fulcrum-runtime.jar");
 	for (int i = 1; i < argc; i++)
 		*next++ = argv[i];
+	if (node)
+		setenv("MALLOC_ARENA_MAX", "2", true); /* few arenas keep an idle node small */
 	return become("java/bin/java", words, "fulcrum-node");
 }
 

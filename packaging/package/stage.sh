@@ -18,14 +18,14 @@ add_java() { # DIRECTORY MODULES
 }
 
 add_manuals() { # COMMAND
-  env -i "$jdk/bin/java" "@$repository/packaging/jvm/cli.options" \
+  env -i "$jdk/bin/java" "@$repository/packaging/jvm/common.options" \
     -cp "$repository/packaging/target/classes:$repository/app/target/fulcrum-console.jar:$repository/app/target/lib/*" \
     org.fulcrum.manual.Manuals "$1" "$usr/share"
 }
 
 stage_node() {
   local home=$usr/lib/fulcrum caches
-  files "$home" "$repository/runtime/target/fulcrum-runtime.jar" "$repository"/packaging/jvm/{cli,node}.options
+  files "$home" "$repository/runtime/target/fulcrum-runtime.jar" "$repository"/packaging/jvm/{common,cli,node}.options
   programs "$home/bin" "$native"/fulcrum-{run,mpirun,job,self}
   files "$home/bin/openmpi" "$native"/openmpi/*.so
   gcc -O2 -s -std=gnu11 -Wall -Wextra -Werror -o "$home/bin/fulcrum" "$here/fulcrum.c"

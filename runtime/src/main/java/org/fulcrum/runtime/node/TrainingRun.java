@@ -9,5 +9,6 @@ final class TrainingRun {
         for (String command : commands) {
             Main.execute(command.split(" "));
         }
+        System.exit(0); // loads the classes that each command needs at its end
     }
 }
