@@ -37,7 +37,7 @@ stage_node() {
   files "$home" "$caches"/{cli,node}.aot
   rm -r "$caches"
   files "$usr/lib/systemd/system" "$repository"/packaging/service/*
-  [ ! -d "$repository/packaging/monitoring" ] || files "$usr/share/fulcrum/monitoring" "$repository"/packaging/monitoring/*
+  files "$usr/share/fulcrum/monitoring" "$repository"/packaging/monitoring/*
   files "$usr/share/doc/$package" "$repository"/docs/*.*
   add_manuals fulcrum
 }

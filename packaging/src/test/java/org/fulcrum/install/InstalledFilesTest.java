@@ -75,12 +75,23 @@ class InstalledFilesTest {
                 server.run("FULCRUM_JVM_OPTIONS=-XX:AOTCache=/etc/passwd fulcrum --version 2>&1"));
     }
 
+    /** Only the variables of {@code fulcrum-run} itself are added. */
     @Test
     void runPassesEnvironmentSignalsAndDescriptorsOn() {
         String caller = "env -i --ignore-signal=INT,CHLD --block-signal=USR1 odd.name=1 IFS=x 7</etc/passwd ";
-        for (String program : List.of("env", "grep -E 'Sig(Blk|Ign)' /proc/self/status", "ls /proc/self/fd")) {
+        for (String program : List.of(
+                "env | grep -vE '^(FULCRUM|PMIX)_'", "grep -E 'Sig(Blk|Ign)' /proc/self/status", "ls /proc/self/fd")) {
             assertEquals(server.run(caller + program), server.run(caller + "fulcrum run --native -- " + program));
         }
+    }
+
+    /** The installed Java has only some of the JDK's modules. */
+    @Test
+    void installedJavaServesMetricsIssuesCertificatesAndSimulates() {
+        assertContains(
+                "# TYPE fulcrum_",
+                server.run("exec 3<>/dev/tcp/n1/7803; printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3"));
+        server.run("fulcrum key person alice --role operator; fulcrum simulate drain");
     }
 
     @Test
