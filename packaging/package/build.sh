@@ -27,8 +27,9 @@ describe() {
       ;;
     fulcrum-console)
       summary='graphical console of Fulcrum'
-      deb_depends='libssl3, libgtk-3-0, libxtst6, fonts-dejavu-core' deb_suggests='openssh-client, libgl1'
-      rpm_requires='libcrypto.so.3()(64bit), libgtk-3.so.0()(64bit), libXtst.so.6()(64bit), font(:lang=en)' rpm_suggests='openssh-clients'
+      deb_depends='libssl3, libgtk-3-0, libxtst6, libxxf86vm1, libgl1, fonts-dejavu-core' deb_suggests='openssh-client'
+      rpm_requires='libcrypto.so.3()(64bit), libgtk-3.so.0()(64bit), libXtst.so.6()(64bit)'
+      rpm_requires+=', libXxf86vm.so.1()(64bit), libGL.so.1()(64bit), font(:lang=en)' rpm_suggests='openssh-clients'
       ;;
     fulcrum-dev)
       summary='C libraries for programs that ask for moves or send messages'

@@ -58,7 +58,6 @@ public final class EmbeddedRuntime implements Connector {
     @Override
     public Connection connect(ConnectionSettings settings) throws OperatorException {
         List<Seed> seeds = seeds(settings);
-        long deadline = System.nanoTime() + SEED_TIMEOUT_MILLIS * 1_000_000;
         try {
             String address =
                     settings.bindAddress().equals("auto") ? OwnAddress.localAddressTo(seeds) : settings.bindAddress();
@@ -72,7 +71,7 @@ public final class EmbeddedRuntime implements Connector {
                     Optional.empty(),
                     true,
                     Optional.empty());
-            return join(group, deadline);
+            return join(group);
         } catch (IOException failed) {
             throw new OperatorException("cannot-bind", String.valueOf(failed.getMessage()));
         }
@@ -107,7 +106,7 @@ public final class EmbeddedRuntime implements Connector {
         }
     }
 
-    private static Connection join(GroupSettings group, long deadline) throws IOException, OperatorException {
+    private static Connection join(GroupSettings group) throws IOException, OperatorException {
         long incarnation = System.currentTimeMillis();
         PolicyKeeper policy = new PolicyKeeper(group.name(), Optional.empty(), Policy.NONE);
         PartnerSites partnerSites = new PartnerSites(group.cluster(), List.of(), false, policy::detached);
@@ -115,7 +114,7 @@ public final class EmbeddedRuntime implements Connector {
         Membership membership =
                 Membership.join(group, incarnation, state -> AccessControl.CONSOLE, policy, partnerSites);
         membership.startHeartbeat(new ObserverReport(group.name(), group.cluster(), incarnation), report -> {});
-        if (!awaitOtherMember(membership, deadline)) {
+        if (!awaitOtherMember(membership)) {
             membership.close();
             throw new OperatorException(
                     "no-seed",
@@ -129,7 +128,9 @@ public final class EmbeddedRuntime implements Connector {
         return new OpenConnection(new ClusterOperator(user, report -> report, member), membership);
     }
 
-    private static boolean awaitOtherMember(Membership membership, long deadline) {
+    /** The timeout begins here, because a busy machine needs several seconds to start the console's own member. */
+    private static boolean awaitOtherMember(Membership membership) {
+        long deadline = System.nanoTime() + SEED_TIMEOUT_MILLIS * 1_000_000;
         while (membership.clusterState().rows().size() < 2) {
             if (System.nanoTime() - deadline > 0) {
                 return false;
