@@ -31,7 +31,7 @@
  * no call is a cancellation point. Signal handlers must not call the functions. A call needs 10 KiB of stack.
  *
  * The environment variable FULCRUM_SOCKET contains the path of the node's socket. The default is
- * /run/fulcrum/fulcrum.sock.
+ * /tmp/fulcrum-UID/fulcrum.sock if the user runs a node without root, else /run/fulcrum/fulcrum.sock.
  */
 #ifndef FULCRUM_H
 #define FULCRUM_H

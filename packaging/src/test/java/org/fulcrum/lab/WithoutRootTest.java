@@ -104,6 +104,16 @@ class WithoutRootTest {
         assertEquals(0, program.onExit().join().exitValue());
     }
 
+    @Test
+    void programThatTheNodeMayNotTraceIsRefusedWithTheCause() throws IOException {
+        // The kernel forbids tracing a program whose file the user cannot read.
+        Process program = lab.startCommand(
+                "n1", asUser(41_000, "install -m 100 /bin/sh closed; fulcrum run -- ./closed -c 'echo $$; read line'"));
+        String refusal = run("n1", "! fulcrum migrate " + program.inputReader().readLine() + " n2 2>&1");
+        program.getOutputStream().close();
+        assertTrue(refusal.contains("a node without root may not trace"), refusal);
+    }
+
     private static String ask(Process program) throws IOException {
         program.outputWriter().append('\n').flush();
         return program.inputReader().readLine();

@@ -47,6 +47,11 @@ public final class PortProbe {
             tls.startHandshake();
             return Optional.of(credentials.peer(tls.getSession()));
         } catch (SSLException refused) {
+            if (refused.getCause() instanceof IOException) {
+                throw new IOException(
+                        "the peer ended the TLS handshake; a machine is overloaded, or the peer has security=off",
+                        refused);
+            }
             throw new SSLException(GroupSocket.cause(refused), refused);
         }
     }

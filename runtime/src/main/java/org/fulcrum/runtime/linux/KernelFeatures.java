@@ -58,12 +58,18 @@ public final class KernelFeatures {
                 .filter(f -> !hidden.contains(f) && !works(f, vesselProgram))
                 .forEach(missing::add);
         lacking = Set.copyOf(missing);
-        missing.forEach(f -> LOG.warn(
-                LogEvent.NODE_LIMITED,
-                "kernel feature {}: {}",
-                hidden.contains(f) ? "hidden by kernel.hide" : "missing",
-                f.describe()));
+
         return lacking();
+    }
+
+    /** Logs the result of the probe. */
+    public static void logLacking(Set<KernelFeature> hidden) {
+        lacking()
+                .forEach(f -> LOG.warn(
+                        LogEvent.NODE_LIMITED,
+                        "kernel feature {}: {}",
+                        hidden.contains(f) ? "hidden by kernel.hide" : "missing",
+                        f.describe()));
     }
 
     /** Restores the state before the first probe, in which every feature counts as present. */

@@ -75,6 +75,7 @@ public final class LiveEngine implements Engine {
         Path programs = settings.programDirectory();
         Path vessel = NativePrograms.unpack("fulcrum-vessel", programs);
         requireFeatures(KernelFeatures.probe(settings.kernelHide(), vessel));
+        KernelFeatures.logLacking(settings.kernelHide());
         server = new StreamServer(
                 InetAddress.getByName(settings.streamAddress()), settings.streamPort(), credentials, protectsAll);
         mailboxes = new Mailboxes(settings.runDirectory(), settings.nodeName(), settings.site());

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.linux.DescriptorTable;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.ReadLeases;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.Vma;
 
 /** Checks whether a process at home can move, without changing the process. Thread-safe. */
@@ -45,6 +46,7 @@ final class Preflight {
         List<Reason> reasons = new ArrayList<>();
         try {
             checkState(pid, reasons);
+            checkTraceable(pid, reasons);
             checkArchitecture(pid, reasons);
             List<Vma> mappings = ProcFs.mappings(pid);
             checkMappings(pid, mappings, false, reasons);
@@ -87,6 +89,18 @@ final class Preflight {
         }
         if (ProcFs.status(pid, "Seccomp").orElse("0").equals("2")) {
             reasons.add(Finding.OWN_FILTER.blocker("process " + pid + " has its own seccomp filter"));
+        }
+    }
+
+    /** Reading the personality needs the same permission as tracing (proc(5)), but does not disturb the process. */
+    private static void checkTraceable(int pid, List<Reason> reasons) {
+        try {
+            ProcFs.bytes(pid, "personality");
+        } catch (IOException denied) {
+            if (DefaultPaths.uid() != 0) {
+                reasons.add(Finding.UNREADABLE.blocker("a node without root may not trace process " + pid
+                        + "; start the program itself with `fulcrum run`, and see `fulcrum doctor`"));
+            }
         }
     }
 
