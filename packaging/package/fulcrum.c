@@ -72,6 +72,16 @@ static int become_jvm(bool node, int argc, char **argv)
 	return become("java/bin/java", words, "fulcrum-node");
 }
 
+/* Prints the stored list of verbs. The JVM would have to build all verbs for it. */
+static int print_help(void)
+{
+	FILE *help = require(fopen(installed("", "help.txt"), "r"), "read the installed help.txt");
+
+	for (int character; (character = getc(help)) != EOF;)
+		putchar(character);
+	return fflush(stdout) == 0 ? EXIT_SUCCESS : EX_IOERR;
+}
+
 int main(int argc, char **argv)
 {
 	const char *verb = argc > 1 ? argv[1] : "help";
@@ -83,7 +93,7 @@ int main(int argc, char **argv)
 		return become("bin/fulcrum-mpirun", argv + 1, "fulcrum-node");
 	if (strcmp(verb, "console") == 0)
 		return become("../../bin/fulcrum-console", argv + 1, "fulcrum-console");
-	if (strcmp(verb, "help") == 0)
-		return become_jvm(false, 2, (char *[]){"fulcrum", "--help"});
+	if (strcmp(verb, "help") == 0 || strcmp(verb, "--help") == 0 || strcmp(verb, "-h") == 0)
+		return print_help();
 	return become_jvm(strcmp(verb, "node") == 0, argc, argv);
 }

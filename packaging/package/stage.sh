@@ -32,6 +32,7 @@ stage_node() {
   mkdir -p "$usr/bin" "$usr/../etc/fulcrum" # the key is copied there before the first start
   ln -s ../lib/fulcrum/bin/fulcrum{,-run,-mpirun,-self} "$usr/bin/"
   add_java "$home" "$runtime_modules"
+  env -i "$home/java/bin/java" -jar "$home/fulcrum-runtime.jar" --help >"$home/help.txt"
   # The caches stay valid in another directory while the jar keeps its size and time. dpkg and rpm preserve both.
   caches=$("$repository/packaging/train.sh" "$home/java/bin/java" "$home/fulcrum-runtime.jar")
   files "$home" "$caches"/{cli,node}.aot

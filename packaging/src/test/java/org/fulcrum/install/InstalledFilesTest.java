@@ -1,6 +1,7 @@
 package org.fulcrum.install;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -162,9 +163,10 @@ class InstalledFilesTest {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-            laptop.run(
+            String log = laptop.run(
                     "DISPLAY=:" + display.inputReader().readLine()
-                            + " timeout 180 fulcrum-console --seeds n1 --key cluster.key --size 1000x700 --screenshot map.png --exit");
+                            + " timeout 180 fulcrum-console --seeds n1 --key cluster.key --size 1000x700 --screenshot map.png --exit 2>&1");
+            assertFalse(log.contains("UnsatisfiedLinkError"), log);
         } finally {
             display.destroy();
         }
