@@ -139,6 +139,10 @@ final class Counter implements AutoCloseable {
     /** Stops the program with SIGSTOP. Waits until the program is stopped, which takes longer on a busy machine. */
     void stop() {
         signal("STOP");
+        awaitStopped();
+    }
+
+    void awaitStopped() {
         Waits.until("the program is stopped", TIMEOUT, this::isStopped);
     }
 

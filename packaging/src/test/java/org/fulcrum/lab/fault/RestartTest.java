@@ -134,6 +134,7 @@ class RestartTest {
             counter.stop();
             host.terminate();
             host.awaitEnd();
+            counter.awaitStopped();
             counter.signal("CONT");
             counter.assertEndsNormally();
         } finally {
@@ -149,6 +150,7 @@ class RestartTest {
             home.terminateForRestart();
             home.awaitEnd();
             home.start("n2");
+            counter.awaitStopped();
             counter.signal("CONT");
             counter.assertEndsNormally();
         }

@@ -50,7 +50,7 @@ public final class ControlPlane implements AutoCloseable {
         this.directory =
                 new MemberDirectory(settings.cluster(), settings.relay().isPresent());
         this.newsFilter = new NewsFilter(settings.cluster(), directory, attached);
-        this.requests = new NodeRequests(self, settings.credentials(), directory, access, opener);
+        this.requests = new NodeRequests(self, settings.credentials(), directory, access, opener, group);
     }
 
     /**
@@ -80,6 +80,13 @@ public final class ControlPlane implements AutoCloseable {
             @Override
             public void messageReceived(Address from, ControlMessage message) {
                 handle(from, message);
+            }
+
+            @Override
+            public void legacyQuestionReceived(Address from, byte[] bytes) throws WireException {
+                requests.legacy()
+                        .orElseThrow(() -> new WireException("the group carries only news"))
+                        .receiveQuestion(from, bytes);
             }
 
             @Override
@@ -121,7 +128,7 @@ public final class ControlPlane implements AutoCloseable {
                     listener.policyReceived(policy).ifPresent(newer -> send(List.of(from), newer));
                 }
             }
-            default -> LOG.debug("ignoring a request of {}: the group carries only news", from);
+            default -> requests.legacy().ifPresent(legacy -> legacy.receive(from, message));
         }
     }
 

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.cluster;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -139,6 +140,10 @@ final class Group implements AutoCloseable {
             if (GossipCodec.isGossip(bytes, message.getOffset(), message.getLength())) {
                 inbox.gossipReceived(
                         message.getSrc(), GossipCodec.decode(bytes, message.getOffset(), message.getLength()));
+            } else if (LegacyQuestions.isQuestion(bytes, message.getOffset(), message.getLength())) {
+                inbox.legacyQuestionReceived(
+                        message.getSrc(),
+                        Arrays.copyOfRange(bytes, message.getOffset(), message.getOffset() + message.getLength()));
             } else {
                 inbox.messageReceived(message.getSrc(), codec.decode(bytes, message.getOffset(), message.getLength()));
             }
@@ -191,6 +196,11 @@ final class Group implements AutoCloseable {
      */
     private void sendUnreliably(Address member, byte[] bytes) throws WireException {
         send(new BytesMessage(member, bytes).setFlag(Message.Flag.OOB, Message.Flag.NO_RELIABILITY));
+    }
+
+    /** Sends bytes that JGroups repeats until they arrive. */
+    void sendReliably(Address member, byte[] bytes) throws WireException {
+        send(new BytesMessage(member, bytes));
     }
 
     private void send(Message message) throws WireException {

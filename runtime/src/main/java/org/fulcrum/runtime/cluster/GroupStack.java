@@ -48,6 +48,11 @@ final class GroupStack {
             // RELAY3 accept addresses with a site, too.
             channel.addAddressGenerator(
                     () -> new SiteUUID(ConsoleAddress.create(), settings.name(), settings.cluster()));
+        } else if (settings.relay().isPresent()) {
+            // JGroups takes the address of the first generator, and adds the flags of RELAY3's generator.
+            channel.addAddressGenerator(() -> new SiteUUID(NodeAddress.create(), settings.name(), settings.cluster()));
+        } else {
+            channel.addAddressGenerator(NodeAddress::create);
         }
         if (settings.relay().isEmpty()) {
             return channel;

@@ -38,6 +38,7 @@ public final class NodeRequests implements Peers, AutoCloseable {
     private final MemberDirectory directory;
     private final AccessControl access;
     private final RequestLinks links;
+    private final Optional<LegacyRequests> legacy;
     private final OpenQuestions openQuestions = new OpenQuestions();
     private final AtomicLong lastId = new AtomicLong();
     private volatile @Nullable RequestDispatcher dispatcher;
@@ -47,12 +48,26 @@ public final class NodeRequests implements Peers, AutoCloseable {
             Credentials credentials,
             MemberDirectory directory,
             AccessControl access,
-            RequestStream.Opener opener) {
+            RequestStream.Opener opener,
+            CompletableFuture<Group> group) {
         this.self = self;
         this.credentials = credentials;
         this.directory = directory;
         this.access = access;
         this.links = new RequestLinks(directory, opener);
+        this.legacy = credentials.enabled()
+                ? Optional.empty()
+                : Optional.of(new LegacyRequests(
+                        credentials.self(), directory, openQuestions, group, () -> Optional.ofNullable(dispatcher)));
+    }
+
+    Optional<LegacyRequests> legacy() {
+        return legacy;
+    }
+
+    /** Returns whether a node's release can exchange programs with this one. */
+    public boolean exchangesProgramsWith(String node) {
+        return legacy.flatMap(old -> old.addressOf(node)).isEmpty();
     }
 
     /** Lets this node answer its own requests from now on. Returns the server for the requests of other members. */
@@ -251,7 +266,8 @@ public final class NodeRequests implements Peers, AutoCloseable {
         try {
             access.check(node, request);
             OpenQuestion open = openQuestions.create(node, request);
-            links.send(open);
+            legacy.flatMap(old -> old.addressOf(node))
+                    .ifPresentOrElse(member -> legacy.orElseThrow().send(member, open), () -> links.send(open));
             return open.finalAnswer();
         } catch (OperatorException refused) {
             return CompletableFuture.completedFuture(

@@ -19,7 +19,7 @@ import org.fulcrum.runtime.security.Identity;
  */
 final class WireTable {
     private static final int MIN_TEXT_BYTES = 2;
-    private static final List<NodeAvailability.Order> ORDERS = List.of(NodeAvailability.Order.values());
+    static final List<NodeAvailability.Order> ORDERS = List.of(NodeAvailability.Order.values());
     private static final List<MailboxLocation.Code> LOCATION_CODES = List.of(MailboxLocation.Code.values());
 
     private WireTable() {}
@@ -84,13 +84,13 @@ final class WireTable {
                                 Identity.node(WireFields.text(in), WireFields.text(in)))));
     }
 
-    private static void mailAddress(Output out, Address address) {
+    static void mailAddress(Output out, Address address) {
         WireFields.text(out, address.home());
         out.writeInt(address.pid());
         out.writeLong(address.start());
     }
 
-    private static Address mailAddress(Input in) {
+    static Address mailAddress(Input in) {
         return new Address(WireFields.text(in), in.readInt(), in.readLong());
     }
 

@@ -53,6 +53,7 @@ public final class DeputyRecovery {
         process.threads().forEach(process::blockSignals);
         if (stage != Stage.PARKED) {
             endListener(image);
+            replaceParasite();
             mirrors.signalLog().countLastSignal();
             RuntimeSockets.of(process.pid()).forEach(process.descriptors()::close);
             return DeputyParking.park(
@@ -64,6 +65,7 @@ public final class DeputyRecovery {
         }
         slots.forEach((tid, slot) -> endIfListener(tid, slot));
         mirrors.signalLog().countLastSignal();
+        replaceParasite();
         List<Integer> tids = process.threads();
         process.forgetStopRegisters();
         DeputyParking.freeMemory(process); // an interrupted homecoming may have filled the memory
@@ -80,6 +82,11 @@ public final class DeputyRecovery {
                     process, mirrors, tids.get(i), slot, resources.pairs().get(i));
         }
         return DeputyParking.startDeputy(process, mirrors, resources, SignalDescriptors.of(process.pid()));
+    }
+
+    /** The deputy may have the parasite of an earlier release. Each thread then starts again at an entry point. */
+    private void replaceParasite() {
+        Parasite.install(process.pid(), image.scratchBase());
     }
 
     /**

@@ -2,8 +2,10 @@ package org.fulcrum.runtime.move;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
@@ -13,12 +15,17 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
 import org.fulcrum.runtime.guest.GuestBodies;
+import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.Signals;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Brings a node into a state in which its runtime can end without the loss of a program. Thread-safe. */
 final class EngineStop {
+    /** The cause with which a stopping host sends its guests home. */
+    static final String HOST_STOPS = "the host is shutting down";
+
     private static final Logger LOG = LoggerFactory.getLogger(EngineStop.class);
 
     /** Failed moves are repeated for this time. A guest waits equally long for a home node that restarts. */
@@ -39,6 +46,7 @@ final class EngineStop {
     private final ManagedProcesses processes;
     private final GuestBodies guests;
     private final IntFunction<CompletableFuture<MoveResult>> bringHome;
+    private final AtomicInteger continuedProcesses = new AtomicInteger();
     private AllowedMoves allowed = AllowedMoves.ALL;
 
     EngineStop(ManagedProcesses processes, GuestBodies guests, IntFunction<CompletableFuture<MoveResult>> bringHome) {
@@ -60,6 +68,24 @@ final class EngineStop {
         allowed = moves;
     }
 
+    /**
+     * Brings a process home because its host or this node stops. A deputy that has received SIGSTOP cannot take part in
+     * a move, so it is continued until the move has ended.
+     */
+    CompletableFuture<MoveResult> forceHome(ManagedProcess process) {
+        if (!ProcFs.state(process.pid()).equals(Optional.of('T'))) {
+            return bringHome.apply(process.pid());
+        }
+        continuedProcesses.incrementAndGet();
+        Signals.send(process.pid(), Signals.SIGCONT);
+        return bringHome.apply(process.pid()).whenComplete((result, failed) -> {
+            if (process.exists()) {
+                Signals.send(process.pid(), Signals.SIGSTOP);
+            }
+            continuedProcesses.decrementAndGet();
+        });
+    }
+
     /** Returns when the runtime may end. Never cuts a move short, because a large program can take many minutes. */
     void run(boolean ownStayAway) {
         allow(AllowedMoves.OF_PROCESSES_AWAY);
@@ -68,16 +94,18 @@ final class EngineStop {
                         || own(State.DEPARTING, State.AWAY, State.RETURNING).isEmpty());
         long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
         while (!isDone.getAsBoolean() && System.nanoTime() - deadline < 0) {
-            guests.sendAllHome("the host is shutting down");
+            guests.sendAllHome(HOST_STOPS);
             if (!ownStayAway) {
                 for (ManagedProcess process : own(State.AWAY)) {
-                    CompletableFuture<?> unusedEnd = bringHome.apply(process.pid());
+                    CompletableFuture<?> unusedEnd = forceHome(process);
                 }
             }
             await(isDone, RETRY_INTERVAL);
         }
         allow(AllowedMoves.NONE);
-        while (guests.isAnyMoving() || !own(State.DEPARTING, State.RETURNING).isEmpty()) {
+        while (guests.isAnyMoving()
+                || continuedProcesses.get() > 0
+                || !own(State.DEPARTING, State.RETURNING).isEmpty()) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         guests.guests()

@@ -108,7 +108,7 @@ final class Homecoming {
     private void receiveMemory(HostLink source, Wire.CapturedProcess captured, HomeProcess target) throws MoveFailed {
         progress.phase(MovePhase.STREAM);
         progress.bytesTotal(PageTransfer.bytes(captured.pageRuns()));
-        source.send(Frames.SEND_PAGES, new byte[0]);
+        source.sendPages();
         target.layOut(localImage(captured.image()), captured.pageRuns());
         try (FrameStream pages = pagesStream.get(HostLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
             target.receive(pages.socket(), progress::bytesDone);

@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.move;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
+import java.util.function.BiFunction;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
 import org.fulcrum.runtime.log.LogEvent;
@@ -13,10 +13,11 @@ final class HostEvents implements HostLink.Events {
     private static final Logger LOG = LoggerFactory.getLogger(HostEvents.class);
 
     private final ManagedProcesses processes;
-    private final IntFunction<CompletableFuture<MoveResult>> bringHome;
+    private final BiFunction<ManagedProcess, String, CompletableFuture<MoveResult>> bringHome;
 
-    /** Handles the events of these processes. {@code bringHome} takes a pid and orders the process home. */
-    HostEvents(ManagedProcesses processes, IntFunction<CompletableFuture<MoveResult>> bringHome) {
+    /** Handles the events of these processes. {@code bringHome} orders a process home, for a cause. */
+    HostEvents(
+            ManagedProcesses processes, BiFunction<ManagedProcess, String, CompletableFuture<MoveResult>> bringHome) {
         this.processes = processes;
         this.bringHome = bringHome;
     }
@@ -29,7 +30,7 @@ final class HostEvents implements HostLink.Events {
             }
             p.recordHomecoming(cause);
             LOG.info(LogEvent.MOVE_DECIDED, "{} comes home: {}", p.key(), cause);
-            CompletableFuture<MoveResult> coming = bringHome.apply(p.pid());
+            CompletableFuture<MoveResult> coming = bringHome.apply(p, cause);
             if (coming.isDone()) {
                 LOG.info(LogEvent.MOVE_FAILED, "{}: {}", p.key(), coming.join().describe());
             }

@@ -26,6 +26,7 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     private final ReattachAddress reattachAddress;
     private final FrameStream stream;
     private final Events events;
+    private byte[] pagesTarget = new byte[0];
     private final LinkedBlockingQueue<Frame> answers = new LinkedBlockingQueue<>();
     private volatile boolean readByLoop;
     private volatile String breakCause = "";
@@ -66,7 +67,12 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
      * @param port number of the host's stream port
      * @param token token for reconnecting, valid as long as the body lives; empty until the host has sent a token
      */
-    record ReattachAddress(String host, int port, String token) {}
+    record ReattachAddress(String host, int port, String token) {
+        /** Returns whether the host runs release 1b1cbce, whose tokens do not name their issuer. */
+        boolean isLegacy() {
+            return !token.isEmpty() && !token.contains("@");
+        }
+    }
 
     HostLink(String node, ReattachAddress reattachAddress, FrameStream stream, Events events) {
         this.node = node;
@@ -232,7 +238,9 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
             throws MoveFailed {
         send(Frames.STOP, Wire.texts(List.copyOf(missing)));
         try {
-            Wire.CapturedProcess sent = Wire.capturedProcess(new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS)));
+            FrameReader image = new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS));
+            Wire.CapturedProcess sent =
+                    reattachAddress.isLegacy() ? Wire.legacyCapturedProcess(image) : Wire.capturedProcess(image);
             return new Wire.CapturedProcess(
                     HostImage.checked(sent.image(), before, server.isFromOtherSite(stream)),
                     sent.pageRuns(),
@@ -248,10 +256,17 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
      * Orders the host to open the connection for SEND_PAGES. Called before the body stops, because a handshake is slow.
      */
     void connectPages(String host, int port, String token) throws MoveFailed {
-        send(
-                Frames.CONNECT_PAGES,
-                Wire.writer().putString(host).putInt(port).putString(token).payload());
-        await(Frames.PAGES_CONNECTED, STEP_TIMEOUT_MILLIS);
+        pagesTarget =
+                Wire.writer().putString(host).putInt(port).putString(token).payload();
+        if (!reattachAddress.isLegacy()) {
+            send(Frames.CONNECT_PAGES, pagesTarget);
+            await(Frames.PAGES_CONNECTED, STEP_TIMEOUT_MILLIS);
+        }
+    }
+
+    /** Orders the host to send the pages to the target of {@link #connectPages}. */
+    void sendPages() throws MoveFailed {
+        send(Frames.SEND_PAGES, reattachAddress.isLegacy() ? pagesTarget : new byte[0]);
     }
 
     /** Informs the host that its body is no longer needed, and closes the stream. */

@@ -90,8 +90,12 @@ public final class LiveEngine implements Engine {
         IntFunction<CompletableFuture<MoveResult>> bringHome = pid ->
                 move(pid, settings.nodeName(), MoveOrder.PLAIN, processes.isPrivileged(pid), MoveCause.HOMECOMING);
         engineStop = new EngineStop(processes, guestBodies, bringHome);
-        hostEvents = new HostEvents(processes, bringHome);
-        new Recovery(context, processes, hostEvents).run();
+        hostEvents = new HostEvents(
+                processes,
+                (process, cause) -> cause.equals(EngineStop.HOST_STOPS)
+                        ? engineStop.forceHome(process)
+                        : bringHome.apply(process.pid()));
+        new Recovery(context, processes, hostEvents).run(credentials.enabled());
         postOffice = new PostOffice(
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
         examination = new Examination(settings, peers, pauseEstimate, fileComparisons);

@@ -92,7 +92,7 @@ final class OnwardMove {
     }
 
     private void sendPages(HostLink source, Wire.CapturedProcess captured) throws MoveFailed {
-        source.send(Frames.SEND_PAGES, new byte[0]);
+        source.sendPages();
         long bytes = PageTransfer.bytes(captured.pageRuns());
         source.await(Frames.PAGES_SENT, HostLink.STEP_TIMEOUT_MILLIS + bytes / 1_000_000);
         progress.bytesDone(bytes);

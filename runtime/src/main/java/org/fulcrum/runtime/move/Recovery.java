@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.core.residency.Takeover;
@@ -55,9 +56,19 @@ final class Recovery {
     /**
      * Takes over all recorded processes in parallel, and waits for the result. Processes that have ended are deleted
      * from the journal.
+     *
+     * @throws IOException if a host cannot be reached because this node uses TLS; no process is changed then
      */
-    void run() {
-        List<Thread> threads = journal.read().stream().map(this::startTakeOver).toList();
+    void run(boolean usesTls) throws IOException {
+        List<Journal.Entry> entries = journal.read();
+        for (Journal.Entry entry : entries) {
+            Journal.AwayLocation away = entry.away();
+            if (usesTls && away != null && away.address().isLegacy() && exists(entry)) {
+                throw new IOException("process " + entry.pid() + " waits on " + away.node()
+                        + ", whose release 1b1cbce has no TLS; start this node with security=off within 5 min");
+            }
+        }
+        List<Thread> threads = entries.stream().map(this::startTakeOver).toList();
         try {
             for (Thread thread : threads) {
                 thread.join();
@@ -68,12 +79,14 @@ final class Recovery {
     }
 
     private Thread startTakeOver(Journal.Entry entry) {
-        return Thread.ofPlatform().daemon().name("recovery " + entry.pid()).start(() -> {
-            boolean exists = ProcFs.startTime(entry.pid())
-                    .map(t -> t == entry.startTicks())
-                    .orElse(false);
-            takeOver(entry, Takeover.of(entry.kind(), exists));
-        });
+        return Thread.ofPlatform()
+                .daemon()
+                .name("recovery " + entry.pid())
+                .start(() -> takeOver(entry, Takeover.of(entry.kind(), exists(entry))));
+    }
+
+    private static boolean exists(Journal.Entry entry) {
+        return ProcFs.startTime(entry.pid()).equals(Optional.of(entry.startTicks()));
     }
 
     private void takeOver(Journal.Entry entry, Takeover action) {
@@ -137,6 +150,9 @@ final class Recovery {
             away.thaw();
         }
         preventWrites(process, link);
+        if (location.address().isLegacy()) {
+            link.control(Frames.NEED_HOME, 0, Wire.text("its host runs release 1b1cbce"));
+        }
         LOG.info(
                 LogEvent.PROGRAM_RECOVERED,
                 "{}: reconnected to the body on {}; its calls waited while this node's runtime was down",

@@ -190,7 +190,7 @@ public final class Node implements AutoCloseable {
         Optional<DecisionLog> decisionLog = Optional.empty();
         try {
             decisionLog = DecisionLog.of(config);
-            PeerEstimates peerEstimates = new PeerEstimates(Node::nowMillis);
+            PeerEstimates peerEstimates = new PeerEstimates(Node::nowMillis, requests::exchangesProgramsWith);
             MoveOrders moves = new RootMoveOrders(config.name(), engine, requests, peerEstimates);
             ProcessSender sender = new ProcessSender(moves, peerEstimates);
             BalanceInputs inputs = new BalanceInputs(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -33,6 +34,7 @@ public final class PeerEstimates {
     private static final String ANY_NODE = "";
 
     private final LongSupplier clockMillis;
+    private final Predicate<String> isTarget;
     private final SentProcesses sentProcesses = new SentProcesses();
     private final Trust trust = new Trust();
     private volatile Map<ProcessKey, Long> missingFileBytes = Map.of();
@@ -49,14 +51,20 @@ public final class PeerEstimates {
      * @param clockMillis a monotonic clock, in milliseconds
      */
     public PeerEstimates(LongSupplier clockMillis) {
+        this(clockMillis, node -> true);
+    }
+
+    /** Creates estimates only for the nodes whose names pass {@code isTarget}. */
+    public PeerEstimates(LongSupplier clockMillis, Predicate<String> isTarget) {
         this.clockMillis = clockMillis;
+        this.isTarget = isTarget;
     }
 
     /** Returns the estimates for all members except {@code self} and observers, which run no processes. */
     synchronized List<KnownNode> known(String self, List<MemberTable.Row<NodeReport>> rows) {
         long now = clockMillis.getAsLong();
         return rows.stream()
-                .filter(row -> !row.name().equals(self) && !row.report().observer())
+                .filter(row -> !row.name().equals(self) && !row.report().observer() && isTarget.test(row.name()))
                 .map(row -> trust.corrected(sentProcesses.corrected(known(row), now), now))
                 .toList();
     }

@@ -198,9 +198,9 @@ public final class StreamServer implements AutoCloseable {
             throw new IOException("received a frame of type " + stream.type() + " instead of OPEN");
         }
         FrameReader reader = stream.reader();
-        String number = reader.string(MAX_TOKEN_BYTES);
+        String number = Tickets.numberOf(reader.string(MAX_TOKEN_BYTES)); // release 1b1cbce sends the whole token
         int purpose = reader.u8();
-        boolean endsTls = reader.bool() && client.mayEndTls(stream, purpose);
+        boolean endsTls = reader.remaining() > 0 && reader.bool() && client.mayEndTls(stream, purpose);
         reader.requireEnd();
         Acceptor acceptor;
         try {

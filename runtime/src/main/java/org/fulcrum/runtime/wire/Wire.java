@@ -38,9 +38,10 @@ public final class Wire {
         return new FrameWriter(FrameStream.MAX_FRAME_BYTES);
     }
 
-    /** Encodes the first frame of a connection. */
+    /** Encodes the first frame of a connection. Without TLS, the frame is that of release 1b1cbce. */
     public static byte[] open(String number, int purpose, boolean mayEndTls) {
-        return writer().putString(number).putU8(purpose).putBoolean(mayEndTls).payload();
+        FrameWriter w = writer().putString(number).putU8(purpose);
+        return (mayEndTls ? w.putBoolean(true) : w).payload();
     }
 
     /** Encodes one text, of which at most 2,000 characters are kept. */
@@ -240,6 +241,13 @@ public final class Wire {
                 c.wholeMappings(),
                 new ProcessUsage(whole, threads),
                 hugePages);
+    }
+
+    /** Decodes a captured process that a host of release 1b1cbce has sent. */
+    public static CapturedProcess legacyCapturedProcess(FrameReader r) throws FrameException {
+        CapturedProcess captured = state(r, false);
+        r.requireEnd();
+        return captured;
     }
 
     private static void openMemory(FrameWriter w, OpenMemory m) {

@@ -41,8 +41,13 @@ class NodeRequestsTest {
     private final BlockingQueue<RequestStream> connections = new LinkedBlockingQueue<>();
 
     @AutoClose
-    private final NodeRequests requests =
-            new NodeRequests("n1", credentials, directory, AccessControl.CONSOLE, FramedRequests.opener(credentials));
+    private final NodeRequests requests = new NodeRequests(
+            "n1",
+            credentials,
+            directory,
+            AccessControl.CONSOLE,
+            FramedRequests.opener(credentials),
+            new CompletableFuture<>());
 
     private StreamServer port(String certificateName) throws IOException {
         StreamServer port = new StreamServer(
