@@ -3,6 +3,7 @@
 #
 #   vm.sh prepare                     downloads the kernel and installs the required packages, once
 #   vm.sh start NODE-DIRECTORY NAME   starts a machine in the caller's network; prints the pids of its two processes
+#   vm.sh debian LAB-DIRECTORY ADDRESS   runs a stock Debian on the bridge of a lab; root logs in with LAB-DIRECTORY/vm/key
 #
 # The processor is emulated, because machines for continuous integration often cannot run virtual machines. The emulated
 # processor is about ten times slower, and has fewer features than all processors of today.
@@ -12,13 +13,16 @@ here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 readonly here
 readonly boot=${here%/*}/target/vm # kernel and initrd
 readonly memory_mib=1536
-readonly packages=(qemu-system-x86 busybox-static cpio kmod)
-readonly modules=(virtio_pci virtio_net virtiofs)
+readonly packages=(qemu-system-x86 busybox-static cpio kmod e2fsprogs)
+readonly modules=(virtio_pci virtio_net virtio_blk virtiofs)
 readonly socket_seconds=30
+readonly kernel_options='console=ttyS0 quiet panic=-1 mitigations=off'
+readonly emulation=(-accel 'tcg,thread=multi' -cpu 'max,-avx2,-bmi2,-mpx' -smp 2 -m "$memory_mib" -kernel "$boot/kernel"
+  -initrd "$boot/initrd" -device 'virtio-net-pci,netdev=net' -display none -no-reboot)
 
 prepare() {
   local version unpacked
-  [ ! -e "$boot/initrd" ] || return 0
+  [ ! "$boot/initrd" -nt "$here/vm-boot.sh" ] || return 0
   unpacked=$(mktemp -d)
   # shellcheck disable=SC2064
   trap "rm -rf '$unpacked'" EXIT
@@ -62,18 +66,39 @@ start() { # NODE-DIRECTORY NAME
     kill -0 "$server" && [ "$SECONDS" -lt "$deadline" ] || { tail -n 3 "$1/files.log" >&2; exit 1; }
     sleep 0.05
   done
-  setsid qemu-system-x86_64 -accel tcg,thread=multi -cpu max,-avx2,-bmi2,-mpx -smp 2 -m "$memory_mib" \
+  setsid qemu-system-x86_64 "${emulation[@]}" \
     -object "memory-backend-memfd,id=memory,size=${memory_mib}M,share=on" -numa node,memdev=memory \
-    -kernel "$boot/kernel" -initrd "$boot/initrd" \
-    -append "console=ttyS0 quiet panic=-1 mitigations=off fulcrum.start=$here/vm-node.sh fulcrum.node=$1 fulcrum.name=$2" \
+    -append "$kernel_options fulcrum.start=$here/vm-node.sh fulcrum.node=$1 fulcrum.name=$2" \
     -chardev "socket,id=files,path=$files" -device vhost-user-fs-pci,chardev=files,tag=root \
-    -netdev "tap,id=net,ifname=to-$2,script=no,downscript=no" -device virtio-net-pci,netdev=net \
-    -display none -serial "file:$1/console.log" -no-reboot >"$1/machine.log" 2>&1 </dev/null &
+    -netdev "tap,id=net,ifname=to-$2,script=no,downscript=no" \
+    -serial "file:$1/console.log" >"$1/machine.log" 2>&1 </dev/null &
   echo "$! $server"
+}
+
+# Unlike a lab node, this machine has a disk of its own, and boots into systemd.
+debian() { # LAB-DIRECTORY ADDRESS
+  local work=$1/vm bridge
+  read -r bridge _ <"$1/bridge"
+  mkdir -m 700 "$work"
+  cp -a "$("$here/debian-root.sh")" "$work/root"
+  ssh-keygen -qt ed25519 -N '' -f "$work/key"
+  install -Dm 600 "$work/key.pub" "$work/root/root/.ssh/authorized_keys"
+  echo vm >"$work/root/etc/hostname"
+  printf '127.0.1.1 vm\n' | cat "$1/hosts" - >"$work/root/etc/hosts"
+  : >"$work/root/etc/resolv.conf"
+  printf '[Match]\nType=ether\n[Network]\nAddress=%s/24\n' "$2" >"$work/root/etc/systemd/network/lab.network"
+  mke2fs -q -t ext4 -d "$work/root" "$work/disk" 2G
+  rm -rf "$work/root"
+  nsenter --target "$bridge" --net sh -c 'ip tuntap add to-vm mode tap && ip link set to-vm master br0 up'
+  exec nsenter --target "$bridge" --net qemu-system-x86_64 "${emulation[@]}" \
+    -append "$kernel_options fulcrum.disk systemd.wants=systemd-networkd.service" \
+    -drive "file=$work/disk,format=raw,if=virtio,cache=unsafe" \
+    -netdev tap,id=net,ifname=to-vm,script=no,downscript=no -serial "file:$work/console.log"
 }
 
 case ${1:-} in
   prepare) prepare ;;
   start) start "$2" "$3" ;;
-  *) sed -n '4,5s/^# *//p' "${BASH_SOURCE[0]}" >&2 && exit 2 ;;
+  debian) debian "$2" "$3" ;;
+  *) sed -n '4,6s/^# *//p' "${BASH_SOURCE[0]}" >&2 && exit 2 ;;
 esac

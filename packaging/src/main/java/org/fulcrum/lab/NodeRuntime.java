@@ -153,8 +153,16 @@ public final class NodeRuntime {
 
     /** Starts the runtime again. Waits until this node and the others see each other. */
     public void start(String... others) {
+        startWith("fulcrum", others);
+    }
+
+    /** Like {@link #start}, with another command in place of {@code fulcrum}. */
+    public void startWith(String command, String... others) {
         lab.startCommand(
-                node, "sh", "-c", "exec fulcrum node --config " + config + " </dev/null >>" + RESTART_LOG + " 2>&1");
+                node,
+                "sh",
+                "-c",
+                "exec " + command + " node --config " + config + " </dev/null >>" + RESTART_LOG + " 2>&1");
         awaitConnected(others);
     }
 

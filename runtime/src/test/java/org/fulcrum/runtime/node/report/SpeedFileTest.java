@@ -56,4 +56,12 @@ class SpeedFileTest {
         new SpeedFile(directory.resolve("state"), PROCESSOR, 1).write(1.25);
         assertEquals(OptionalDouble.empty(), read(PROCESSOR, 1));
     }
+
+    @Test
+    void readsTheFileOfRelease1b1cbce() throws IOException {
+        Files.writeString(Files.createDirectories(directory.resolve("state")).resolve("speed.json"), """
+                {"speed":0.835645867208908,"processor":"6 106 Intel(R) Xeon(R) Processor @ 2.60GHz 6","version":1}
+                """);
+        assertEquals(OptionalDouble.of(0.835645867208908), read("6 106 Intel(R) Xeon(R) Processor @ 2.60GHz 6", 1));
+    }
 }
