@@ -16,8 +16,8 @@ readonly memory_mib=1536
 readonly packages=(qemu-system-x86 busybox-static cpio kmod e2fsprogs)
 readonly modules=(virtio_pci virtio_net virtio_blk virtiofs)
 readonly socket_seconds=30
-readonly kernel_options='console=ttyS0 quiet panic=-1 mitigations=off'
-readonly emulation=(-accel 'tcg,thread=multi' -cpu 'max,-avx2,-bmi2,-mpx' -smp 2 -m "$memory_mib" -kernel "$boot/kernel"
+readonly kernel_options='console=ttyS0 quiet panic=-1 mitigations=off tsc=reliable'
+readonly emulation=(-accel 'tcg,thread=multi' -cpu 'max,-avx2,-bmi2,-mpx,-erms' -m "$memory_mib" -kernel "$boot/kernel"
   -initrd "$boot/initrd" -device 'virtio-net-pci,netdev=net' -display none -no-reboot)
 
 prepare() {
@@ -66,7 +66,7 @@ start() { # NODE-DIRECTORY NAME
     kill -0 "$server" && [ "$SECONDS" -lt "$deadline" ] || { tail -n 3 "$1/files.log" >&2; exit 1; }
     sleep 0.05
   done
-  setsid qemu-system-x86_64 "${emulation[@]}" \
+  setsid qemu-system-x86_64 "${emulation[@]}" -smp 2 \
     -object "memory-backend-memfd,id=memory,size=${memory_mib}M,share=on" -numa node,memdev=memory \
     -append "$kernel_options fulcrum.start=$here/vm-node.sh fulcrum.node=$1 fulcrum.name=$2" \
     -chardev "socket,id=files,path=$files" -device vhost-user-fs-pci,chardev=files,tag=root \

@@ -187,7 +187,9 @@ public final class NodeRuntime {
 
     private void pollOrFail(long deadline, String problem) {
         if (System.nanoTime() - deadline > 0) {
-            throw new IllegalStateException("the runtime of " + node + " " + problem);
+            List<String> log = logLines(lab, node);
+            throw new IllegalStateException("the runtime of " + node + " " + problem + "; its log ends with "
+                    + log.subList(Math.max(0, log.size() - 3), log.size()));
         }
         LockSupport.parkNanos(POLL_INTERVAL_NANOS);
     }
