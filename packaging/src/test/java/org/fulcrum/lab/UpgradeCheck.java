@@ -49,6 +49,8 @@ class UpgradeCheck {
     void startOldRelease() throws IOException {
         for (String node : NODES) {
             NodeRuntime runtime = stop(node);
+            // The old release executes programs in its run directory.
+            lab.exec(node, "mount", "-o", "remount,exec", "/run/fulcrum").requireSuccess();
             Files.writeString(
                     runtime.configFile(),
                     Files.readString(runtime.configFile()).replaceAll("(run.accept|cluster.key|tls.sites)=.*", ""));

@@ -58,7 +58,7 @@ record LegacyRequests(
         dispatcher
                 .get()
                 .ifPresentOrElse(
-                        own -> own.dispatch(sender, request, answer -> reply(from, answer)),
+                        own -> own.dispatch(sender, "", request, answer -> reply(from, answer)),
                         () -> reply(
                                 from,
                                 new ControlMessage.ErrorAnswer(
