@@ -75,7 +75,7 @@ class GettingStartedTest {
         machines.forEach(machine -> machine.run("mkdir -p .ssh; echo '" + key + "' >.ssh/authorized_keys"));
         follow("Form the cluster");
         follow("Form the cluster");
-        awaitCluster();
+        Machine.awaitCluster(machines);
         assertEquals("enabled", n1.run("systemctl is-enabled fulcrum"));
         follow("Check the cluster");
     }
@@ -110,7 +110,7 @@ class GettingStartedTest {
             machine.run("systemctl is-active fulcrum");
             assertNotEquals(oldRuntime, machine.run(RUNTIME_PID));
             assertStoppedCleanly(machine);
-            awaitCluster();
+            Machine.awaitCluster(machines);
             if (machine.equals(n1)) {
                 assertCountsOn("n2");
             }
@@ -154,17 +154,6 @@ class GettingStartedTest {
         List<Machine> named = machines.stream().filter(step::runsOn).toList();
         assertFalse(named.isEmpty(), "unknown place: " + step);
         return named;
-    }
-
-    private void awaitCluster() {
-        for (Machine from : machines) {
-            for (Machine to : machines) {
-                Waits.until(
-                        from.name() + " sees " + to.name(),
-                        TIMEOUT,
-                        () -> from.node().sees(to.name()));
-            }
-        }
     }
 
     private static void assertStoppedCleanly(Machine machine) {

@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.Waits;
 
 /** A node of a lab that was started with {@code --debian}. Commands run as root in {@code /root}. */
 record Machine(Lab lab, String name) {
@@ -55,5 +57,17 @@ record Machine(Lab lab, String name) {
     /** Returns the pid of the machine's systemd, as seen from outside. */
     String initPid() {
         return String.valueOf(LabNode.initPid(lab, name));
+    }
+
+    /** Waits until the nodes of all machines see each other. */
+    static void awaitCluster(List<Machine> machines) {
+        for (Machine from : machines) {
+            for (Machine to : machines) {
+                Waits.until(
+                        from.name() + " sees " + to.name(),
+                        Duration.ofMinutes(2),
+                        () -> from.node().sees(to.name()));
+            }
+        }
     }
 }

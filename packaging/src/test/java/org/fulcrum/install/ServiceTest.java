@@ -23,30 +23,15 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @Timeout(value = 25, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ServiceTest {
-    private static final String ECHO = "fulcrum run -- sh -c 'echo $$; exec cat'";
+    private static final String ECHO = "fulcrum run -- " + Echo.COMMAND;
     private static final String CONFIG = "/etc/fulcrum/node.properties";
     private static final String MAIN_PID = "systemctl show --value -p MainPID fulcrum";
-
-    /** A program that repeats each line of its input. */
-    private record Echo(Process process, String pid) {
-        static Echo of(Process process) throws IOException {
-            Echo echo = new Echo(process, process.inputReader().readLine());
-            echo.assertAnswers();
-            return echo;
-        }
-
-        void assertAnswers() throws IOException {
-            process.outputWriter().write("hello\n");
-            process.outputWriter().flush();
-            assertEquals("hello", process.inputReader().readLine());
-        }
-    }
 
     @Test
     void serviceStartsReloadsRestartsAndStopsWithoutLosingAProgram() throws IOException {
         Path deb = Packages.deb("fulcrum-node");
         try (Lab lab = Lab.up("t-service", 1)) {
-            DebianMachine vm = new DebianMachine(lab);
+            VirtualMachine vm = new VirtualMachine(lab);
             vm.copy(deb, "/root/node.deb");
             vm.copy(lab.stateDirectory().resolve("n1/cluster.key"), "/etc/fulcrum/cluster.key");
             vm.run("dpkg -i node.deb");
@@ -72,9 +57,7 @@ class ServiceTest {
             guest.assertAnswers();
             awaitEntries(vm, "program.recovered FULCRUM_PROCESS=vm:" + own.pid(), "reconnected to the body on n1", 1);
 
-            vm.run("kill -KILL $(" + MAIN_PID + ")");
-            own.assertAnswers();
-            vm.run("systemctl start fulcrum; systemctl stop fulcrum");
+            vm.run("systemctl stop fulcrum");
             own.assertAnswers();
             awaitEntries(vm, "node.stopped", "node vm has stopped", 2);
             assertEquals("success", vm.run("systemctl show --value -p Result fulcrum"));
@@ -86,7 +69,7 @@ class ServiceTest {
         AtomicReference<String> errors = new AtomicReference<>("");
         Waits.until(
                 process + " is on " + target,
-                DebianMachine.TIMEOUT,
+                VirtualMachine.TIMEOUT,
                 () -> {
                     Lab.CommandResult result = lab.fulcrum("n1", "migrate", "--json", process, target);
                     errors.set(result.text());
@@ -95,7 +78,7 @@ class ServiceTest {
                 errors::toString);
     }
 
-    private static void assertReloads(DebianMachine vm) {
+    private static void assertReloads(VirtualMachine vm) {
         String pid = vm.run(MAIN_PID);
         vm.run("echo run.accept=none >>" + CONFIG + "; systemctl reload fulcrum");
         awaitEntries(vm, "config.reloaded", "applied [run.accept]", 1);
@@ -107,7 +90,7 @@ class ServiceTest {
         assertEquals(pid, vm.run("sed -i /colour/d " + CONFIG + "; " + MAIN_PID));
     }
 
-    private static void awaitEntries(DebianMachine vm, String event, String text, int count) {
+    private static void awaitEntries(VirtualMachine vm, String event, String text, int count) {
         Waits.until(
                 "journald has the event " + event,
                 Duration.ofMinutes(1),

@@ -27,7 +27,7 @@ public final class FormerMembers {
     /** Uses the file {@code members} in the state directory of a node. */
     public FormerMembers(Path stateDirectory, String cluster, List<Seed> seeds) {
         this.file = stateDirectory.resolve("members");
-        this.heading = "# cluster " + cluster + ", seeds " + seeds;
+        this.heading = "# fulcrum-members 1, cluster " + cluster + ", seeds " + seeds;
     }
 
     /** Returns the stored members, the most recently seen first. A missing or damaged file has no members. */

@@ -1,10 +1,23 @@
 package org.fulcrum.runtime.log;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 class LogEventTest {
-@Test void manualListsExactlyTheEvents() throws IOException, IllegalAccessException {
-Set<String> names = new TreeSet<>(Set.of("library"));
-for (var field : LogEvent.class.getFields()) { names.add(((Marker) field.get(null)).getName()); }
-assertEquals(names, Files.readAllLines(Path.of("../docs/service.md")).stream().dropWhile(line -> !line.startsWith("| events")).takeWhile(line -> !line.isEmpty())
-.flatMap(row -> Pattern.compile("`(.+?)`").matcher(row.split("\\|")[1]).results()).map(name -> name.group(1)).collect(Collectors.toCollection(TreeSet::new)));
-}
+    @Test
+    void manualListsExactlyTheEvents() throws IOException, IllegalAccessException {
+        Set<String> names = new TreeSet<>(Set.of("library"));
+        for (var field : LogEvent.class.getFields()) {
+            names.add(((Marker) field.get(null)).getName());
+        }
+        assertEquals(
+                names,
+                Files.readAllLines(Path.of("../docs/service.md")).stream()
+                        .dropWhile(line -> !line.startsWith("| events"))
+                        .takeWhile(line -> !line.isEmpty())
+                        .flatMap(row -> Pattern.compile("`(.+?)`")
+                                .matcher(row.split("\\|")[1])
+                                .results())
+                        .map(name -> name.group(1))
+                        .collect(Collectors.toCollection(TreeSet::new)));
+    }
 }

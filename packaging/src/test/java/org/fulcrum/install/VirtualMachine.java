@@ -11,7 +11,7 @@ import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.Waits;
 
 /** A virtual machine with Debian's kernel and systemd, in the network of a lab. It ends with the lab. */
-final class DebianMachine {
+final class VirtualMachine {
     /** Timeout of each step. The processor is emulated. */
     static final Duration TIMEOUT = Duration.ofMinutes(6);
 
@@ -19,13 +19,13 @@ final class DebianMachine {
     private final String address;
 
     /** Boots the machine, and waits until root can log in. */
-    DebianMachine(Lab lab) throws IOException {
+    VirtualMachine(Lab lab) throws IOException {
         this.lab = lab;
         Path state = lab.stateDirectory();
         address = "10.77." + Files.readString(state.resolve("subnet")).strip() + ".200";
         String script = Checkout.DIRECTORY.resolve("packaging/lab/vm.sh").toString();
         Checkout.run(script, "prepare");
-        Checkout.run("packaging/lab/debian-root.sh");
+        DebianRoot.path();
         Path log = state.resolve("vm.log");
         Process emulator = lab.startOutsideNodes(log, script, "debian", state.toString(), address);
         Waits.until(

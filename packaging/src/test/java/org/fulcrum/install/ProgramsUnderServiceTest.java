@@ -1,0 +1,144 @@
+package org.fulcrum.install;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.MoveStorm;
+import org.fulcrum.lab.ProgramRun;
+import org.fulcrum.lab.Programs;
+import org.fulcrum.lab.Waits;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Programs and jobs notice neither the sandbox of the service nor its restarts. */
+@Tag("lab")
+@Tag("packaging.service")
+@Tag("runtime.job")
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ProgramsUnderServiceTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int MOVES = 4;
+
+    private final Lab lab = Machine.startLab("t-under-service", 3);
+    private final Machine n1 = new Machine(lab, "n1");
+    private final Machine n2 = new Machine(lab, "n2");
+    private final List<Machine> machines = List.of(n1, n2, new Machine(lab, "n3"));
+
+    /** Only n2 is better than n1 for a new job. */
+    @BeforeAll
+    void install() throws IOException {
+        for (Machine machine : machines) {
+            machine.upload(Packages.deb("fulcrum-node"));
+            machine.run("""
+        dpkg -i *.deb; useradd alice
+        [ -e /srv/cluster.key ] || fulcrum key new --key /srv/cluster.key
+        cp -p /srv/cluster.key /etc/fulcrum/
+        printf '%%s\\n' automation=manual warm.up=no speed=%d >/etc/fulcrum/node.properties
+        fulcrum join n1""".formatted(machine.equals(n2) ? 20 : 1));
+        }
+        Programs.installInputs(n1.node(), 40_000_000, 5_000_000);
+    }
+
+    @BeforeEach
+    void awaitCluster() {
+        Machine.awaitCluster(machines);
+    }
+
+    @AfterAll
+    void down() {
+        lab.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "file-calls",
+                "ipc-calls",
+                "edge-calls",
+                "event-loops",
+                "family",
+                "threads",
+                "owners",
+                "advised",
+                "lasting",
+                "keeps",
+                "aliases",
+                "ticks",
+                "signals",
+                "perl"
+            })
+    void resultIsTheSameWithAndWithoutMoves(String name) {
+        Programs.Program program = Programs.byName(name);
+        ProgramRun.Outcome expected =
+                new ProgramRun(lab, n1.node(), name + "-alone", program.script(), ProgramRun.Start.UNMANAGED).finish();
+        assertEquals(0, expected.status(), expected::toString);
+        ProgramRun run = new ProgramRun(lab, n1.node(), name + "-moved", program.script(), program.start());
+        MoveStorm storm = new MoveStorm(n1.node(), run.pid(TIMEOUT), 1, Duration.ofMillis(100));
+        storm.run(MOVES);
+        assertEquals(Optional.empty(), run.finish().differenceFrom(expected));
+        assertEquals(
+                MOVES, storm.successfulMoves().size(), () -> storm.failedMoves().toString());
+    }
+
+    @Test
+    void jobOfAnotherNodeRunsOutsideTheSandboxAndSurvivesTheService() throws IOException {
+        Echo job = start(n1, "--home best");
+        assertEquals(
+                "cat\n0\nNoNewPrivs:\t0",
+                n2.run("cd /proc/" + job.pid()
+                        + "; cat comm oom_score_adj; grep NoNewPrivs status; [ ns/mnt -ef /proc/1/ns/mnt ]"));
+        n2.run("systemctl stop fulcrum");
+        job.assertAnswers();
+        n2.run("systemctl start fulcrum");
+        job.assertEndsNormally();
+    }
+
+    @Test
+    void nodesThatHostEachOthersProgramsRestartAtOnce() throws IOException {
+        List<Echo> programs = List.of(startAway(n1, n2), startAway(n2, n1));
+        List<Process> restarts = machines.stream()
+                .map(machine -> lab.startCommand(machine.name(), "systemctl", "restart", "fulcrum"))
+                .toList();
+        restarts.forEach(restart -> Lab.awaitResult(restart, TIMEOUT).requireSuccess());
+        for (Echo program : programs) {
+            program.assertEndsNormally();
+        }
+    }
+
+    @Test
+    void systemdStartsAKilledHomeNodeAgain() throws IOException {
+        Echo program = startAway(n1, n2);
+        // A crash within a call can lose the program, so wait until the next read sleeps in the deputy.
+        Waits.until(
+                "the program waits",
+                TIMEOUT,
+                () -> n1.run("cat /proc/" + program.pid() + "/syscall").startsWith("0 0x0 "));
+        n1.run("systemctl kill --kill-who=main --signal=KILL fulcrum");
+        program.assertEndsNormally();
+        n1.run("systemctl start fulcrum");
+    }
+
+    private Echo start(Machine home, String flags) throws IOException {
+        return Echo.of(lab.startCommand(
+                home.name(), "runuser", "alice", "-c", "cd /srv; fulcrum run " + flags + " -- " + Echo.COMMAND));
+    }
+
+    private Echo startAway(Machine home, Machine host) throws IOException {
+        Echo program = start(home, "--no-auto");
+        lab.fulcrum(home.name(), "migrate", program.pid(), host.name()).requireSuccess();
+        program.assertAnswers();
+        return program;
+    }
+}
