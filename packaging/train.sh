@@ -6,8 +6,8 @@
 set -euo pipefail
 
 readonly java=$1 jar=$2
-readonly start_seconds=60
-readonly end_seconds=60
+readonly start_seconds=300
+readonly end_seconds=300
 readonly flags=("@${BASH_SOURCE[0]%/*}/jvm/common.options")
 
 # A cache can be used by only one JVM. ./fulcrum finds the cache by the same name.

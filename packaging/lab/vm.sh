@@ -27,8 +27,9 @@ prepare() {
   # shellcheck disable=SC2064
   trap "rm -rf '$unpacked'" EXIT
   chmod 755 "$unpacked" # apt writes there as another user
+  apt-get update || true # mirrors delete old kernels; another apt may hold the lock
   dpkg -s "${packages[@]}" >/dev/null 2>&1 ||
-    DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${packages[@]}"
+    DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 install -y --no-install-recommends "${packages[@]}"
   (cd "$unpacked" && apt-get download "$(apt-cache depends linux-image-cloud-amd64 | sed -n 's/.*Depends: //p' | head -n 1)")
   dpkg -x "$unpacked"/*.deb "$unpacked"
   version=$(ls "$unpacked/lib/modules")

@@ -38,6 +38,7 @@ stage_node() {
   files "$home" "$caches"/{cli,node}.aot
   rm -r "$caches"
   files "$usr/lib/systemd/system" "$repository"/packaging/service/*
+  install -D -m 644 "$here/$package/needrestart.conf" "$usr/../etc/needrestart/conf.d/fulcrum.conf"
   files "$usr/share/fulcrum/monitoring" "$repository"/packaging/monitoring/*
   files "$usr/share/doc/$package" "$repository"/docs/*.*
   add_manuals fulcrum

@@ -1,6 +1,7 @@
 package org.fulcrum.install;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -128,6 +129,14 @@ class ProgramsUnderServiceTest {
         n1.run("systemctl kill --kill-who=main --signal=KILL fulcrum");
         program.assertEndsNormally();
         n1.run("systemctl start fulcrum");
+    }
+
+    /** The runtime has this flag itself, but a job would lose it. */
+    @Test
+    void callerWithNoNewPrivsStartsItsJobAtHome() {
+        String output =
+                n1.run("cd /srv; runuser -u alice -- setpriv --no-new-privs fulcrum run --home best hostname 2>&1");
+        assertTrue(output.contains("no_new_privs") && output.endsWith("\nn1"), output);
     }
 
     private Echo start(Machine home, String flags) throws IOException {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("lab")
 @Tag("runtime.node.service")
 @Isolated
-@Timeout(value = 25, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 35, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ServiceTest {
     private static final String ECHO = "fulcrum run -- " + Echo.COMMAND;
     private static final String CONFIG = "/etc/fulcrum/node.properties";

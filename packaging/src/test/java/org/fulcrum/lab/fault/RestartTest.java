@@ -78,7 +78,7 @@ class RestartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"no.such.key=1", "node.name=other"})
+    @ValueSource(strings = {"no.such.key=1", "node.name=other\nstop.own=stay"})
     void restartBringsProgramsHomeIfTheNextRuntimeCouldNotTakeThemOver(String line) throws IOException {
         try (Counter counter = new Counter(lab, "")) {
             counter.moveTo("n2");

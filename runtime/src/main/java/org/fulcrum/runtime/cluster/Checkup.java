@@ -10,7 +10,7 @@ import org.fulcrum.runtime.platform.LocalUser;
 import org.fulcrum.runtime.security.Caller;
 
 /**
- * What a node reports to {@code fulcrum doctor} on another machine.
+ * The report of a node for {@code fulcrum doctor} on another machine.
  *
  * @param startMillis clock of the node when the question arrived, in milliseconds since 1970
  * @param fingerprint fingerprint of the node's keys

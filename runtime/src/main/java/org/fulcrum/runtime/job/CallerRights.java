@@ -31,9 +31,9 @@ public final class CallerRights {
                 "different real and effective ids");
         require(hasSameFile(pid, "root") && hasSameFile(pid, "ns/user"), "its own root directory or user namespace");
         require(
-                isOffOrAsForRuntime(pid, "Seccomp_filters") && isOffOrAsForRuntime(pid, "NoNewPrivs"),
+                isOffOrAsForJobs(pid, "Seccomp_filters") && isOffOrAsForJobs(pid, "NoNewPrivs"),
                 "a seccomp filter or no_new_privs");
-        long missingCapabilities = ProcFs.statusMask(runtime(), "CapEff") & ~ProcFs.statusMask(pid, "CapEff");
+        long missingCapabilities = ProcFs.statusMask(jobParent(), "CapEff") & ~ProcFs.statusMask(pid, "CapEff");
         require(!caller.isRoot() || missingCapabilities == 0, "only some of root's capabilities");
         return new JobOwner(
                 caller.uid(),
@@ -58,9 +58,9 @@ public final class CallerRights {
                 .toList();
     }
 
-    private static boolean isOffOrAsForRuntime(int pid, String key) {
+    private static boolean isOffOrAsForJobs(int pid, String key) {
         Optional<String> value = ProcFs.status(pid, key);
-        return value.equals(Optional.of("0")) || value.equals(ProcFs.status(runtime(), key));
+        return value.equals(Optional.of("0")) || value.equals(ProcFs.status(jobParent(), key));
     }
 
     private static boolean hasSameFile(int pid, String link) {
@@ -71,7 +71,10 @@ public final class CallerRights {
         }
     }
 
-    private static int runtime() {
-        return (int) ProcessHandle.current().pid();
+    /** Returns the process whose restrictions jobs inherit: systemd under the service, or else the runtime. */
+    private static int jobParent() {
+        return JobReception.JOB_SOCKET != null
+                ? 1
+                : (int) ProcessHandle.current().pid();
     }
 }

@@ -28,7 +28,7 @@ public final class JobReception {
     private static final int KEY_BYTES = 16;
 
     /** Socket on which systemd starts a {@code fulcrum-job} per connection, outside the node's sandbox. */
-    private static final @Nullable String JOB_SOCKET = System.getenv("FULCRUM_JOB_SOCKET");
+    static final @Nullable String JOB_SOCKET = System.getenv("FULCRUM_JOB_SOCKET");
 
     private final SecureRandom random = new SecureRandom();
     private final StreamServer server;

@@ -94,24 +94,46 @@ final class EngineStop {
                         || own(State.DEPARTING, State.AWAY, State.RETURNING).isEmpty());
         long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
         while (!isDone.getAsBoolean() && System.nanoTime() - deadline < 0) {
-            guests.sendAllHome(HOST_STOPS);
-            if (!ownStayAway) {
-                for (ManagedProcess process : own(State.AWAY)) {
-                    CompletableFuture<?> unusedEnd = forceHome(process);
-                }
-            }
+            orderMoves(ownStayAway);
+            await(isDone, RETRY_INTERVAL);
+        }
+        if (!isDone.getAsBoolean()) { // one long move may have used all the time
+            awaitMoves();
+            orderMoves(ownStayAway);
             await(isDone, RETRY_INTERVAL);
         }
         allow(AllowedMoves.NONE);
-        while (guests.isAnyMoving()
-                || continuedProcesses.get() > 0
-                || !own(State.DEPARTING, State.RETURNING).isEmpty()) {
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-        }
+        awaitMoves();
         guests.guests()
                 .forEach(guest -> LOG.error(
                         LogEvent.GUEST_KILLED, "ending guest {}: it could not leave this stopping node", guest.key()));
+        if (!ownStayAway) {
+            own(State.AWAY)
+                    .forEach(process -> LOG.error(
+                            LogEvent.MOVE_FAILED,
+                            "{} could not come home; it dies unless this node starts within 5 min",
+                            process.key()));
+        }
         stopDeputyLoops();
+    }
+
+    private void orderMoves(boolean ownStayAway) {
+        guests.sendAllHome(HOST_STOPS);
+        if (!ownStayAway) {
+            for (ManagedProcess process : own(State.AWAY)) {
+                CompletableFuture<?> unusedEnd = forceHome(process);
+            }
+        }
+    }
+
+    /** A process whose takeover has failed is RETURNING without a move. */
+    private void awaitMoves() {
+        while (guests.isAnyMoving()
+                || !own(State.DEPARTING).isEmpty()
+                || own(State.RETURNING).stream().anyMatch(process -> process.away() != null)
+                || continuedProcesses.get() > 0) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
     }
 
     /** If the runtime ended within a call, the next runtime could not always find out whether the call was executed. */

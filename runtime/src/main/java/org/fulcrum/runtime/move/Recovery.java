@@ -115,7 +115,7 @@ final class Recovery {
             processes.markLost(process, entry.node(process.key().home()), String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error(
-                    LogEvent.PROGRAM_LOST,
+                    LogEvent.INTERNAL_ERROR,
                     "cannot take over {} after a restart of this node's runtime",
                     process.key(),
                     e);

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.fulcrum.runtime.linux.Niceness;
 import org.fulcrum.runtime.log.LogEvent;
@@ -55,8 +57,7 @@ public final class Main {
                                 "cannot raise the runtime's priority without CAP_SYS_NICE; moves take longer on a crowded node");
             }
             CountDownLatch restart = RestartSignal.listen();
-            Node node = Node.start(liveConfig, credentials, Wiring::startEngine);
-            stopOnSignal(node);
+            Node node = start(liveConfig, credentials);
             ServiceState.ready("node " + config.name() + " of cluster " + config.cluster());
             restart.await();
             node.prepareRestart();
@@ -92,14 +93,25 @@ public final class Main {
     }
 
     /**
-     * Stops the node when the JVM exits or gets SIGTERM. The exit status is then 0 for success, and not 143 as usual
-     * for a JVM.
+     * Starts a node that stops when the JVM exits or gets SIGTERM. The exit status is then 0, and not 143 as usual for
+     * a JVM. An early signal waits for the start, because only a running node brings programs home.
      */
-    private static void stopOnSignal(Node node) {
-        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {
-            node.close();
-            Runtime.getRuntime().halt(ExitStatus.DONE);
-        }));
+    private static Node start(LiveConfig config, Credentials credentials) throws IOException {
+        CompletableFuture<Optional<Node>> started = new CompletableFuture<>();
+        Runtime.getRuntime()
+                .addShutdownHook(Thread.ofPlatform()
+                        .name("stop")
+                        .unstarted(() -> started.join().ifPresent(node -> {
+                            node.close();
+                            Runtime.getRuntime().halt(ExitStatus.DONE);
+                        })));
+        try {
+            Node node = Node.start(config, credentials, Wiring::startEngine);
+            started.complete(Optional.of(node));
+            return node;
+        } finally {
+            started.complete(Optional.empty());
+        }
     }
 
     private static int printError(PrintWriter err, int status, String message) {

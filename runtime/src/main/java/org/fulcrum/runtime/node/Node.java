@@ -78,7 +78,10 @@ public final class Node implements AutoCloseable {
     private final Membership membership;
     private final Optional<EngineParts> working;
     private final LocalServer server;
-    private volatile boolean restarting;
+
+    /** Replaces {@code stop.own} in a restart. */
+    private volatile Optional<Boolean> ownStayForRestart = Optional.empty();
+
     private volatile Runnable closeMetrics = () -> {};
 
     /**
@@ -275,11 +278,10 @@ public final class Node implements AutoCloseable {
 
     /** Lets own programs stay on their hosts when the node stops, if the next runtime can take them over. */
     void prepareRestart() {
-        liveConfig
-                .takeoverRisk()
-                .ifPresentOrElse(
-                        risk -> LOG.warn(LogEvent.NODE_STOPPING, "restarting with a full stop: {}", risk),
-                        () -> restarting = true);
+        Optional<String> risk = liveConfig.takeoverRisk();
+        risk.ifPresent(
+                cause -> LOG.warn(LogEvent.NODE_STOPPING, "bringing programs home before the restart: {}", cause));
+        ownStayForRestart = Optional.of(risk.isEmpty());
     }
 
     /** Stops the node. Returns after {@link #STOP_MILLIS} at the latest, even if some part has not stopped. */
@@ -332,7 +334,7 @@ public final class Node implements AutoCloseable {
         working.filter(w -> rules.guestsMoveToOtherNodes()).ifPresent(w -> moveGuestsAway(w.nodeDrain()));
         working.ifPresent(w -> w.nodeDrain().close());
         server.close();
-        working.ifPresent(w -> w.shared().engine().stop(restarting || rules.ownStayAway()));
+        working.ifPresent(w -> w.shared().engine().stop(ownStayForRestart.orElse(rules.ownStayAway())));
         working.ifPresent(w -> w.requestServer().close());
         closeMetrics.run();
         membership.close();

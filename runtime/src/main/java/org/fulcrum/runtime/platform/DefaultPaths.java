@@ -56,7 +56,8 @@ public final class DefaultPaths {
             Files.createDirectories(directory);
         } else if (!isPrivate(Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PRIVATE)))) {
             throw new IOException(
-                    directory + " must be a directory of this user with mode 0700; remove it, or set run.directory");
+                    directory
+                            + " must be a directory of this user with mode 0700; remove it, or set run.directory and FULCRUM_SOCKET");
         }
     }
 

@@ -126,4 +126,9 @@ class NodeRequestsTest {
         return OpenQuestions.timeoutMillis(new ControlMessage.ReserveQuestion(
                 1, new Reservation.Request(r.process(), moveId, r.bytes(), r.uid(), r.cpu(), motive, r.site())));
     }
+
+    @Test
+    void memberWithTlsExchangesNoRequestsThroughTheGroup() {
+        assertTrue(requests.legacy().isEmpty());
+    }
 }

@@ -1,15 +1,16 @@
 package org.fulcrum.runtime.log;
 
-import java.util.regex.Pattern;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.io.IOException;
-import org.slf4j.Marker;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Marker;
 
 class LogEventTest {
     @Test

@@ -10,7 +10,7 @@ import org.fulcrum.runtime.platform.DefaultPaths;
 /** The systemd unit that runs the node of this machine. */
 public final class SystemService {
     /** Longer than the unit may take to stop and to start. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(70);
 
     private SystemService() {}
 
