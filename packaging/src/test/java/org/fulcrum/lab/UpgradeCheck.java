@@ -93,7 +93,7 @@ class UpgradeCheck {
         Map<ProgramRun, Programs.Program> runs = new LinkedHashMap<>();
         for (String name : PROGRAMS) {
             Programs.Program program = Programs.byName(name);
-            runs.put(new ProgramRun(lab, home, name, program.script(), program.start()), program);
+            runs.put(new ProgramRun(lab, home, name + "-moved", program.script(), program.start()), program);
         }
         runs.keySet()
                 .forEach(run -> lab.fulcrum("n1", "migrate", String.valueOf(run.pid(TIMEOUT)), "n2")
