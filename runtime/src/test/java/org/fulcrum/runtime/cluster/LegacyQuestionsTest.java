@@ -18,6 +18,7 @@ import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The codec of release 1b1cbce has written the bytes of this test. */
