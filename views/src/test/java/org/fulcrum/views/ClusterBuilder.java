@@ -61,6 +61,6 @@ public final class ClusterBuilder {
 
     public ClusterSnapshot build() {
         return new ClusterSnapshot(
-                Samples.TAKEN_AT, "console", nodes, processes, activities, recommendations, policy, sites);
+                Samples.TAKEN_AT, "console", nodes, processes, activities, recommendations, policy, sites, List.of());
     }
 }

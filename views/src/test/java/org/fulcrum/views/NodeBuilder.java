@@ -62,6 +62,7 @@ public final class NodeBuilder {
                 CpuSnapshot.NONE,
                 availability,
                 site,
+                "",
                 ageMillis);
     }
 

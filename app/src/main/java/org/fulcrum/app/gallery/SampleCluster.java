@@ -47,7 +47,8 @@ final class SampleCluster {
                 base.activities(),
                 base.recommendations(),
                 base.policy(),
-                List.of());
+                List.of(),
+                base.losses());
     }
 
     /** Returns a sample drain plan for node n2. */
@@ -116,7 +117,7 @@ final class SampleCluster {
      */
     static ClusterSnapshot snapshot(Instant now) {
         return new ClusterSnapshot(
-                now, "console", nodes(), processes(), activities(), recommendations(), policy(), List.of());
+                now, "console", nodes(), processes(), activities(), recommendations(), policy(), List.of(), List.of());
     }
 
     private static List<NodeSnapshot> nodes() {
@@ -146,6 +147,7 @@ final class SampleCluster {
                         CpuSnapshot.NONE,
                         NodeAvailability.OPEN,
                         "a",
+                        "",
                         0));
     }
 
@@ -182,6 +184,7 @@ final class SampleCluster {
                 CpuSnapshot.NONE,
                 availability,
                 "a",
+                "manual",
                 age);
     }
 

@@ -75,7 +75,8 @@ final class SampleSites {
                                 0,
                                 14_000,
                                 Optional.of("priority 1 on n1; priority 2 on n2")),
-                        site("library", Optional.empty(), true, 0, 0, 0, 0, 0, 0, 0, -1, Optional.empty())));
+                        site("library", Optional.empty(), true, 0, 0, 0, 0, 0, 0, 0, -1, Optional.empty())),
+                List.of());
     }
 
     private static SiteSnapshot site(
@@ -129,6 +130,7 @@ final class SampleSites {
                 n.cpu(),
                 n.availability(),
                 site,
+                n.automation(),
                 n.ageMillis());
     }
 

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.api;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param recommendations moves that nodes would order automatically if the policy allowed it
  * @param policy policy of the cluster: what nodes may do automatically
  * @param sites the local site first, then the other known sites in order of priority
+ * @param losses deaths of nodes that nobody has dismissed yet, newest first
  */
 public record ClusterSnapshot(
         Instant takenAt,
@@ -24,14 +26,16 @@ public record ClusterSnapshot(
         List<Activity> activities,
         List<Recommendation> recommendations,
         PolicySnapshot policy,
-        List<SiteSnapshot> sites) {
-    /** Copies the lists. */
+        List<SiteSnapshot> sites,
+        List<NodeLoss> losses) {
+    /** Copies the lists, and sorts the processes. */
     public ClusterSnapshot {
         nodes = List.copyOf(nodes);
-        processes = List.copyOf(processes);
+        processes = processes.stream().sorted(Comparator.comparing(ProcessSnapshot::key)).toList();
         activities = List.copyOf(activities);
         recommendations = List.copyOf(recommendations);
         sites = List.copyOf(sites);
+        losses = List.copyOf(losses);
     }
 
     /** Returns the node with this name. */
@@ -41,6 +45,19 @@ public record ClusterSnapshot(
 
     /** Returns the process with this key. */
     public Optional<ProcessSnapshot> process(ProcessKey key) {
-        return processes.stream().filter(p -> p.key().equals(key)).findFirst();
+        int low = 0;
+        int high = processes.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = processes.get(middle).key().compareTo(key);
+            if (order == 0) {
+                return Optional.of(processes.get(middle));
+            } else if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -26,6 +26,8 @@ package org.fulcrum.runtime.api;
  * @param cpu features of the node's processors
  * @param availability whether the node accepts processes
  * @param site name of the site that the node belongs to
+ * @param automation level of automation that the node applies, from the policy or from its own configuration: see
+ *     {@link PolicySnapshot#automation}. Empty for an observer, and for a node that does not report its level
  * @param ageMillis age of this information, milliseconds
  */
 public record NodeSnapshot(
@@ -49,11 +51,17 @@ public record NodeSnapshot(
         CpuSnapshot cpu,
         NodeAvailability availability,
         String site,
+        String automation,
         long ageMillis) {
 
     /** Returns the fraction of the memory that is in use, 0 to 1; 0 when the total is unknown. */
     public double memoryUsedFraction() {
         return memoryTotalBytes <= 0 ? 0 : 1 - (double) memoryAvailableBytes / memoryTotalBytes;
+    }
+
+    /** Returns the number of processors that are wanted now, per processor of the node. */
+    public double demandPerCpu() {
+        return cpuCount <= 0 ? demand : demand / cpuCount;
     }
 
     /** Returns the number of runnable threads per processor. */

@@ -74,6 +74,19 @@ public interface Operator {
      */
     CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order);
 
+    /**
+     * Removes the death of a node from the snapshots of all members. Requires the role operator. The future may fail
+     * with {@link OperatorException}.
+     */
+    default CompletableFuture<NodeLoss> dismissLoss(String node) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Returns the past of the local site. */
+    default Archive archive() {
+        throw new UnsupportedOperationException();
+    }
+
     /** An active subscription to snapshots. */
     interface Subscription extends AutoCloseable {
         @Override

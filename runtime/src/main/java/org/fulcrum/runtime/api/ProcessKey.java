@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param home name of the home node, where the process was started
  * @param pid process id in the PID namespace of the home node, positive
  */
-public record ProcessKey(String home, int pid) {
+public record ProcessKey(String home, int pid) implements Comparable<ProcessKey> {
     /** Checks that the name is not empty and the pid is positive. */
     public ProcessKey {
         Objects.requireNonNull(home, "home");
@@ -32,6 +32,13 @@ public record ProcessKey(String home, int pid) {
         }
         long pid = Long.parseLong(digits);
         return pid > Integer.MAX_VALUE ? Optional.empty() : Optional.of(new ProcessKey(home, (int) pid));
+    }
+
+    /** Sorts by home node, then by pid. */
+    @Override
+    public int compareTo(ProcessKey other) {
+        int byHome = home.compareTo(other.home);
+        return byHome != 0 ? byHome : Integer.compare(pid, other.pid);
     }
 
     @Override

@@ -7,7 +7,7 @@ import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.views.kit.Answer;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.Notice;
-import org.fulcrum.views.map.NodeCommands;
+import org.fulcrum.views.kit.NodeCommands;
 import org.fulcrum.views.plan.PlanController;
 
 /**

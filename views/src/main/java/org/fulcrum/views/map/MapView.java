@@ -1,5 +1,6 @@
 package org.fulcrum.views.map;
 
+import org.fulcrum.views.kit.NodeCommands;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

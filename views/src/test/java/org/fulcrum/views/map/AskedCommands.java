@@ -1,5 +1,6 @@
 package org.fulcrum.views.map;
 
+import org.fulcrum.views.kit.NodeCommands;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 

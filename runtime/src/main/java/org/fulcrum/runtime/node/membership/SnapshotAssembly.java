@@ -65,14 +65,12 @@ final class SnapshotAssembly {
                 .flatMap(row -> row.report().homes().stream().map(home -> assembly.process(row.name(), home)))
                 .toList();
         List<ProcessSnapshot> processes = Stream.concat(reported.stream(), assembly.foreignGuests(site, rows, reported))
-                .sorted(Comparator.comparing((ProcessSnapshot p) -> p.key().home())
-                        .thenComparingInt(p -> p.key().pid()))
                 .toList();
         List<Recommendation> recommendations = rows.stream()
                 .flatMap(row -> row.report().recommendations().stream())
                 .toList();
         List<SiteSnapshot> sites = SiteSummary.of(site, rows, Policy.detached(policy.settings()), foreignSites);
-        return new ClusterSnapshot(now, self, nodes, processes, activities(rows), recommendations, policy, sites);
+        return new ClusterSnapshot(now, self, nodes, processes, activities(rows), recommendations, policy, sites, List.of());
     }
 
     private static NodeSnapshot node(String self, CpuFeatures allFeatures, MemberTable.Row<NodeReport> row) {
@@ -99,6 +97,7 @@ final class SnapshotAssembly {
                 report.observer() ? CpuSnapshot.NONE : cpu(report.cpu(), allFeatures),
                 report.availability(),
                 report.site(),
+                "",
                 row.ageMillis());
     }
 

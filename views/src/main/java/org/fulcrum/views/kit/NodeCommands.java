@@ -1,4 +1,4 @@
-package org.fulcrum.views.map;
+package org.fulcrum.views.kit;
 
 /** Commands in the menu of a node. */
 public interface NodeCommands {

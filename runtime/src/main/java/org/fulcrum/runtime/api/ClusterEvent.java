@@ -1,0 +1,77 @@
+package org.fulcrum.runtime.api;
+
+import java.time.OffsetDateTime;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Something that happened in the cluster, as a node has stored it.
+ *
+ * @param time time of the event, with the zone of the node that stored the event
+ * @param kind what happened
+ * @param node node that the event is about; for a move, the node that the program left. Empty for the whole cluster
+ * @param to target of a move, or the name of a site; else empty
+ * @param process program that the event is about
+ * @param command command line of the program; empty if there is none, or if the reader may not see it
+ * @param user owner of the program; else empty
+ * @param askedBy person who gave the order, such as {@code root@n1}, or the name of the node that decided; empty if
+ *     nobody asked
+ * @param automatic whether {@code askedBy} is a node
+ * @param reason why the order was given; may be empty
+ * @param result how the event ended
+ * @param detail what happened, as one line for people
+ */
+public record ClusterEvent(
+        OffsetDateTime time,
+        Kind kind,
+        String node,
+        String to,
+        Optional<ProcessKey> process,
+        String command,
+        String user,
+        String askedBy,
+        boolean automatic,
+        String reason,
+        Result result,
+        String detail) {
+
+    /** The kinds of events. */
+    public enum Kind {
+        /** A move has ended. */
+        MOVE,
+        /** A node has died: it went silent without leaving. */
+        DEATH,
+        /** A program was lost with a node. */
+        LOSS,
+        /** A node has started or stopped, or somebody has dismissed its death. */
+        NODE,
+        /** A node was cordoned, drained or opened. */
+        DRAIN,
+        /** The policy was changed. */
+        POLICY,
+        /** A site was detached or attached. */
+        SITE;
+
+        /** Returns the name in lower case. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The ends of events. */
+    public enum Result {
+        /** The order was carried out, or the change took place. */
+        DONE,
+        /** The order was refused, and nothing was changed. */
+        REFUSED,
+        /** The order failed, but nothing was lost. */
+        FAILED,
+        /** A node or a program is gone. */
+        LOST;
+
+        /** Returns the name in lower case. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}
