@@ -1,0 +1,63 @@
+package org.fulcrum.runtime.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class EventExportTest {
+
+    private static List<ClusterEvent> moveOf(String command) {
+        return List.of(new ClusterEvent(
+                OffsetDateTime.parse("2026-03-01T12:00+01:00"),
+                ClusterEvent.Kind.MOVE,
+                "n1",
+                "n2",
+                Optional.of(new ProcessKey("n1", 7)),
+                command,
+                "ann",
+                "root@n1",
+                false,
+                "",
+                ClusterEvent.Result.DONE,
+                "moved"));
+    }
+
+    @Test
+    void csvHasHeaderZoneAndQuotes() {
+        assertThat(EventExport.csv(moveOf("echo \"a\",b\nc")))
+                .isEqualTo("time,kind,node,to,process,command,user,askedBy,automatic,reason,result,detail\r\n"
+                        + "2026-03-01T12:00:00.000+01:00,move,n1,n2,n1:7,\"echo \"\"a\"\",b\\nc\",ann,root@n1,false,,"
+                        + "done,moved\r\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"=1+1", "+1", "-bash", "@SUM(A1)", "  =1"})
+    void formulaStaysText(String command) {
+        assertThat(EventExport.csv(moveOf(command))).contains(",n1:7,'" + command + ",ann,");
+    }
+
+    @Test
+    void formulaAfterTabOrReturnStaysText() {
+        assertThat(EventExport.csv(moveOf("\t=1"))).contains(",\\u0009=1,");
+        assertThat(EventExport.csv(moveOf("\r=1"))).contains(",\\u000d=1,");
+    }
+
+    @Test
+    void jsonKeepsValuesAndHidesControlCodes() {
+        String command = "a\\n \"b\"\n\u001b[2J<script>\u202e";
+        String json = EventExport.json(moveOf(command));
+
+        JsonObject event = JsonParser.parseString(json).getAsJsonArray().get(0).getAsJsonObject();
+        assertThat(event.get("command").getAsString()).isEqualTo(command);
+        assertThat(event.getAsJsonPrimitive("automatic").isBoolean()).isTrue();
+        assertThat(json).doesNotContain("\u001b", "<", "\u202e");
+        assertThat(EventExport.json(List.of())).isEqualTo("[]\n");
+    }
+}
