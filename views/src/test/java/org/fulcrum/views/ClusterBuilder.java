@@ -4,11 +4,13 @@ import java.util.List;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.views.kit.SnapshotIndex;
 
 /**
  * Builds the snapshot of a cluster that the console {@code console} sees. By default, the cluster has the nodes n1, n2
@@ -22,6 +24,7 @@ public final class ClusterBuilder {
     private List<Recommendation> recommendations = List.of();
     private PolicySnapshot policy = Samples.policy("full", 0);
     private List<SiteSnapshot> sites = List.of();
+    private List<NodeLoss> losses = List.of();
 
     public ClusterBuilder nodes(NodeSnapshot... value) {
         nodes = List.of(value);
@@ -59,8 +62,17 @@ public final class ClusterBuilder {
         return this;
     }
 
+    public ClusterBuilder losses(NodeLoss... value) {
+        losses = List.of(value);
+        return this;
+    }
+
+    public SnapshotIndex index() {
+        return new SnapshotIndex(build());
+    }
+
     public ClusterSnapshot build() {
         return new ClusterSnapshot(
-                Samples.TAKEN_AT, "console", nodes, processes, activities, recommendations, policy, sites, List.of());
+                Samples.TAKEN_AT, "console", nodes, processes, activities, recommendations, policy, sites, losses);
     }
 }

@@ -13,6 +13,12 @@ public final class NodeBuilder {
     private NodeAvailability availability = NodeAvailability.OPEN;
     private String site = "a";
     private long ageMillis = 300;
+    private double cpuCount = 4;
+    private double demand = 2.5;
+    private double memoryStall;
+    private int guests;
+    private int omittedProcesses;
+    private String automation = "";
 
     public NodeBuilder(String name) {
         this.name = name;
@@ -40,29 +46,56 @@ public final class NodeBuilder {
         return this;
     }
 
+    /** Sets the number of processors, and the number of processors that the programs of the node want. */
+    public NodeBuilder processors(double count, double wanted) {
+        cpuCount = count;
+        demand = wanted;
+        return this;
+    }
+
+    public NodeBuilder memoryStall(double value) {
+        memoryStall = value;
+        return this;
+    }
+
+    public NodeBuilder guests(int value) {
+        guests = value;
+        return this;
+    }
+
+    public NodeBuilder omittedProcesses(int value) {
+        omittedProcesses = value;
+        return this;
+    }
+
+    public NodeBuilder automation(String value) {
+        automation = value;
+        return this;
+    }
+
     public NodeSnapshot build() {
         return new NodeSnapshot(
                 name,
                 observer ? "10.0.0.9:7801" : "10.0.0.1:7801",
                 observer,
                 observer,
-                figure(4),
+                figure(cpuCount),
                 figure(2600),
                 figure(0.9),
                 figure(2),
-                figure(2.5),
+                figure(demand),
                 (long) figure(16 * GIB),
                 (long) figure(12 * GIB),
                 pressure(1),
                 pressure(2),
                 -1,
-                observer ? -1 : 0,
-                0,
-                0,
+                observer ? -1 : memoryStall,
+                guests,
+                omittedProcesses,
                 CpuSnapshot.NONE,
                 availability,
                 site,
-                "",
+                automation,
                 ageMillis);
     }
 

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -11,6 +12,7 @@ import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -136,6 +138,14 @@ public final class Samples {
 
     public static Activity streaming(ProcessKey process, String from, String to, long bytesDone, long bytesTotal) {
         return new Activity(1, process, from, to, MovePhase.STREAM, bytesDone, bytesTotal, 250, Optional.empty(), "");
+    }
+
+    /** Returns the death of a node of site a, one minute before {@link #TAKEN_AT}. */
+    public static NodeLoss death(String node, ProcessSnapshot... lost) {
+        List<NodeLoss.Program> programs = Stream.of(lost)
+                .map(program -> new NodeLoss.Program(program.key(), program.user(), program.command()))
+                .toList();
+        return new NodeLoss(node, "a", TAKEN_AT.minusSeconds(60), false, programs);
     }
 
     public static MoveResult moved(String from, String to) {

@@ -1,6 +1,11 @@
 package org.fulcrum.views.kit;
 
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Set;
 import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
@@ -15,6 +20,10 @@ public final class Formats {
     public static final String UNKNOWN = "n/a";
 
     private static final String[] BYTE_UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss z", Locale.ENGLISH);
+    private static final Set<String> INTERPRETERS = Set.of(
+            "python", "pypy", "perl", "ruby", "node", "php", "lua", "julia", "Rscript", "java", "sh", "bash", "dash",
+            "zsh", "tclsh", "octave");
 
     private Formats() {}
 
@@ -143,27 +152,66 @@ public final class Formats {
         return remaining == 0 ? "detached" : "detached, " + count(remaining) + " left";
     }
 
-    /** Shortens a command line to at most {@code limit} characters, and removes the directory of the program. */
-    public static String shortCommand(String command, int limit) {
-        String line = PlainText.of(command.strip());
-        int end = line.indexOf(' ');
-        String program = end < 0 ? line : line.substring(0, end);
-        String name = program.substring(program.lastIndexOf('/') + 1);
-        String whole = name + (end < 0 ? "" : line.substring(end));
-        return whole.length() <= limit ? whole : whole.substring(0, Math.max(1, limit - 1)) + "…";
+    /** Formats a time with its date and zone, for example {@code 2026-01-02 04:04:05 CET}. */
+    public static String time(Instant time, ZoneId zone) {
+        return TIME.format(time.atZone(zone.equals(ZoneOffset.UTC) ? ZoneId.of("UTC") : zone));
     }
 
-    /** Shortens a command line like {@link #shortCommand}. Returns a placeholder if nothing is left. */
+    /**
+     * Shortens a command line to at most {@code limit} characters, and removes the directory of the program. If the
+     * program is an interpreter, also removes the directory of its script.
+     */
+    public static String shortCommand(String command, int limit) {
+        String line = withoutDirectory(command.strip(), 0);
+        int end = line.indexOf(' ');
+        if (end > 0 && isInterpreter(line, end)) {
+            line = withoutScriptDirectory(line, end + 1);
+        }
+        // Escaping never shortens a text, so the part after the limit is not needed.
+        String plain = PlainText.of(line.length() - 2 > limit ? line.substring(0, limit + 2) : line);
+        return plain.length() <= limit ? plain : plain.substring(0, Math.max(1, limit - 1)) + "…";
+    }
+
+    /** Returns whether the first {@code end} characters are the name of an interpreter, with or without a version. */
+    private static boolean isInterpreter(String line, int end) {
+        int nameEnd = end;
+        while (nameEnd > 0 && (Character.isDigit(line.charAt(nameEnd - 1)) || line.charAt(nameEnd - 1) == '.')) {
+            nameEnd--;
+        }
+        return INTERPRETERS.contains(line.substring(0, nameEnd));
+    }
+
+    /** Skips the options of an interpreter, and removes the directory of the next word. Leaves program text as is. */
+    private static String withoutScriptDirectory(String line, int firstArgument) {
+        int start = firstArgument;
+        while (line.startsWith("-", start)) {
+            int end = line.indexOf(' ', start);
+            if (end < 0 || "ceE".indexOf(line.charAt(end - 1)) >= 0) {
+                return line;
+            }
+            start = end + 1;
+        }
+        return withoutDirectory(line, start);
+    }
+
+    /** Removes the directory of the word that begins at {@code start}. */
+    private static String withoutDirectory(String line, int start) {
+        int end = line.indexOf(' ', start);
+        int slash = line.lastIndexOf('/', end < 0 ? line.length() : end);
+        return slash < start ? line : line.substring(0, start) + line.substring(slash + 1);
+    }
+
+    /** Shortens a command line like {@link #shortCommand}. An ended program has no command line. */
     public static String program(String command, int limit) {
         String text = shortCommand(command, limit);
-        return text.isBlank() ? "(no command)" : text;
+        return text.isBlank() ? "(ended)" : text;
     }
 
     /** Returns the text for a step of a move. */
     public static String phase(MovePhase phase) {
         return switch (phase) {
             case PREFLIGHT -> "checking";
-            case BUILD -> "building body";
+            case BUILD -> "preparing";
             case FREEZE -> "freezing";
             case STREAM -> "streaming";
             case COMMIT -> "committing";

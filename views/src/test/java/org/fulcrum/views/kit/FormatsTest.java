@@ -2,6 +2,9 @@ package org.fulcrum.views.kit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MoveResult;
@@ -80,12 +83,23 @@ class FormatsTest {
     @CsvSource({
         "/usr/bin/xz -T2 file, 20, xz -T2 file",
         "xz, 20, xz",
+        "/usr/bin/python3 /home/ada/simulate.py --steps 5, 40, python3 simulate.py --steps 5",
+        "python3.12 -u /home/ada/simulate.py /data/in, 40, python3.12 -u simulate.py /data/in",
+        "/bin/sh -c 1/2, 40, sh -c 1/2",
+        "/usr/bin/xz /srv/lib.tar, 40, xz /srv/lib.tar",
         "/a/b/c/, 10, ''",
         "'', 10, ''",
         "/usr/bin/python3 -c abcdefghij, 12, python3 -c …"
     })
     void shortCommandsOmitTheDirectoryAndTheEndOfLongText(String command, int limit, String text) {
         assertEquals(text, Formats.shortCommand(command, limit));
+    }
+
+    @Test
+    void timesHaveAZone() {
+        Instant time = Instant.parse("2026-01-02T03:04:05Z");
+        assertEquals("2026-01-02 04:04:05 CET", Formats.time(time, ZoneId.of("Europe/Berlin")));
+        assertEquals("2026-01-02 03:04:05 UTC", Formats.time(time, ZoneOffset.UTC));
     }
 
     @Test
