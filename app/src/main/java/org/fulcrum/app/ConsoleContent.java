@@ -1,5 +1,10 @@
 package org.fulcrum.app;
 
+import java.util.List;
+import org.fulcrum.views.kit.ProgramCommands;
+import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.decisions.SteadyRecommendations;
+
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.concurrent.Executor;
@@ -20,10 +25,7 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.activity.ActivityView;
-import org.fulcrum.views.decisions.DecisionsController;
-import org.fulcrum.views.decisions.DecisionsModel;
 import org.fulcrum.views.decisions.DecisionsView;
-import org.fulcrum.views.decisions.MoveCommands;
 import org.fulcrum.views.drain.DrainController;
 import org.fulcrum.views.drain.DrainModel;
 import org.fulcrum.views.drain.DrainView;
@@ -57,6 +59,8 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
     private final MapView map;
     private final ProcessesView processes;
     private final DecisionsView decisions;
+    private final SteadyRecommendations recommendations =
+            new SteadyRecommendations(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     private final PolicyView policy;
     private final ScreenChoice screenChoice;
     private final ActivityView activity = new ActivityView();
@@ -84,8 +88,9 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         DetachModel detachModel = new DetachModel();
         detachController = new DetachController(operator, detachModel, toasts, fxThread);
         map = new MapView(model, mapController, drainController, detachController, palette, clock);
-        processes = new ProcessesView(palette);
-        decisions = decisions(model, toasts);
+        ProgramCommands commands = commands(model);
+        processes = new ProcessesView(operator, commands, toasts, palette, fxThread, Runnable::run);
+        decisions = new DecisionsView(recommendations, commands, toasts);
         PolicyModel policyModel = new PolicyModel(ZoneId.systemDefault());
         policy = new PolicyView(policyModel, new PolicyController(operator, policyModel, fxThread));
         status = new StatusLine(clock);
@@ -107,24 +112,29 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         feed = new SnapshotFeed(operator, fxThread, this::show);
     }
 
-    /**
-     * Creates the screen with recommended moves. A move that the user starts there goes through the map's controller,
-     * so the user can undo the move like any other.
-     */
-    private DecisionsView decisions(MapModel model, Toasts toasts) {
-        MoveCommands moves = new MoveCommands() {
+    /** Returns commands that go through the map's controller, so the user can undo each move. */
+    private ProgramCommands commands(MapModel model) {
+        return new ProgramCommands() {
             @Override
-            public void move(ProcessKey process, Destination to) {
-                mapController.move(process, to);
+            public void move(List<ProcessKey> programs, Destination to) {
+                programs.forEach(program -> mapController.move(program, to));
             }
 
             @Override
-            public boolean isMoving(ProcessKey process) {
-                return model.isMoving(process);
+            public void chooseNode(List<ProcessKey> programs) {
+                showScreen("Map");
+            }
+
+            @Override
+            public void drag(List<ProcessKey> programs) {
+                showScreen("Map");
+            }
+
+            @Override
+            public boolean isMoving(ProcessKey program) {
+                return model.isMoving(program);
             }
         };
-        DecisionsModel list = new DecisionsModel(moves);
-        return new DecisionsView(list, new DecisionsController(list, moves, toasts));
     }
 
     private HBox bar() {
@@ -151,10 +161,12 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         mapController.apply(snapshot);
         drainController.apply(snapshot);
         detachController.apply(snapshot);
-        processes.show(snapshot);
-        decisions.show(snapshot);
-        policy.show(snapshot);
-        screenChoice.showCount(DECISIONS, snapshot.recommendations().size());
+        SnapshotIndex cluster = new SnapshotIndex(snapshot);
+        recommendations.apply(cluster);
+        processes.show(cluster);
+        decisions.show(cluster);
+        policy.show(cluster);
+        screenChoice.showCount(DECISIONS, recommendations.shown().size());
         activity.show(snapshot);
         status.show(snapshot);
     }

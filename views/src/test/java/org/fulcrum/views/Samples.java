@@ -82,7 +82,8 @@ public final class Samples {
 
     /** Returns a policy. Version 0 means that nobody has changed the policy. */
     public static PolicySnapshot policy(String automation, long version) {
-        return new PolicySnapshot(automation, 3, Map.of(), version, version == 0 ? "" : "root@n3", POLICY_CHANGED_AT);
+        Map<String, String> settings = version == 0 ? Map.of() : Map.of("automation", automation);
+        return new PolicySnapshot(automation, 3, settings, version, version == 0 ? "" : "root@n3", POLICY_CHANGED_AT);
     }
 
     public static NodeSnapshot node(String name) {
@@ -94,6 +95,11 @@ public final class Samples {
     }
 
     public static ProcessSnapshot process(String home, int pid, String node) {
+        return working(home, pid, node, 98.5, 0.02);
+    }
+
+    /** Returns a process that wants one processor. Away from home, it waits {@code homeWait} seconds per second. */
+    public static ProcessSnapshot working(String home, int pid, String node, double cpuPercent, double homeWait) {
         boolean atHome = home.equals(node);
         return new ProcessSnapshot(
                 new ProcessKey(home, pid),
@@ -103,14 +109,14 @@ public final class Samples {
                 "ada",
                 "/usr/bin/xz -T2 /srv/lib.tar",
                 2,
-                98.5,
+                cpuPercent,
                 1,
                 61.5,
                 96L << 20,
                 60_000,
                 atHome ? 0 : 1,
                 1234,
-                atHome ? CallTraffic.NONE : new CallTraffic(120, 65_536, 0.02),
+                atHome ? CallTraffic.NONE : new CallTraffic(120, 65_536, homeWait),
                 0,
                 Optional.empty(),
                 Optional.empty(),

@@ -37,6 +37,10 @@ public final class ScriptedOperator implements Operator {
     /** A request to detach or attach a site. */
     public record SiteRequest(String site, SiteOrder order, CompletableFuture<PolicySnapshot> answer) {}
 
+    /** A request to change the terms of a process. */
+    public record TermsRequest(ProcessKey process, ProcessTerms.Change change, CompletableFuture<ProcessTerms> answer) {}
+
+    public final List<TermsRequest> termsRequests = Collections.synchronizedList(new ArrayList<>());
     public final List<NodeRequest> nodeRequests = Collections.synchronizedList(new ArrayList<>());
     public final List<CompletableFuture<DrainPlan>> planRequests = Collections.synchronizedList(new ArrayList<>());
     public final List<PolicyRequest> policyRequests = Collections.synchronizedList(new ArrayList<>());
@@ -70,7 +74,9 @@ public final class ScriptedOperator implements Operator {
 
     @Override
     public CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("change"));
+        TermsRequest request = new TermsRequest(process, change, new CompletableFuture<>());
+        termsRequests.add(request);
+        return request.answer();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.fulcrum.views.decisions;
 
+import javafx.css.PseudoClass;
 import java.util.function.Consumer;
 import javafx.geometry.Insets;
 import javafx.geometry.Pos;
@@ -25,6 +26,7 @@ import org.kordamp.ikonli.javafx.FontIcon;
  */
 final class DecisionCell extends ListCell<Row> {
     private static final double REASONS_INDENT = 51;
+    private static final PseudoClass OUTDATED = PseudoClass.getPseudoClass("outdated");
 
     private final FontIcon chevron = new FontIcon(Feather.CHEVRON_RIGHT);
     private final Button reasonsButton = new Button(null, chevron);
@@ -35,6 +37,7 @@ final class DecisionCell extends ListCell<Row> {
     private final Label bytes = Controls.label("figure");
     private final Label cause = Controls.label("caption");
     private final Button apply = new Button("Apply");
+    private final Label done = Controls.label("decision-done", "Moved");
     private final ProgressBar progress = new ProgressBar();
     private final VBox reasons = new VBox(3);
     private final VBox box = new VBox(6);
@@ -55,6 +58,8 @@ final class DecisionCell extends ListCell<Row> {
         apply.setOnAction(event -> callWithRow(onApply));
         progress.getStyleClass().add("move-progress");
         progress.setPrefWidth(70);
+        cause.getStyleClass().add("decision-cause");
+        process.setMinWidth(USE_PREF_SIZE);
         reasons.setPadding(new Insets(0, 0, 4, REASONS_INDENT));
         box.getChildren().add(row());
         setPrefWidth(0);
@@ -66,10 +71,10 @@ final class DecisionCell extends ListCell<Row> {
         description.setMinWidth(0);
         HBox.setHgrow(description, Priority.ALWAYS);
         bytes.setAlignment(Pos.CENTER_RIGHT);
-        width(route, 120);
-        width(gain, 160);
+        route.setMinWidth(USE_PREF_SIZE);
+        width(gain, 170);
         width(bytes, 80);
-        StackPane action = new StackPane(progress, apply);
+        StackPane action = new StackPane(progress, done, apply);
         action.setMinWidth(84);
         HBox row = new HBox(14, reasonsButton, description, route, gain, bytes, action);
         row.setAlignment(Pos.CENTER_LEFT);
@@ -103,24 +108,27 @@ final class DecisionCell extends ListCell<Row> {
         route.setText(row.route());
         gain.setText(row.gain());
         bytes.setText(row.bytes());
-        cause.setText(row.cause());
-        apply.setVisible(!row.moving());
+        cause.setText(row.outdated().isEmpty() ? ReasonText.of(row.cause()) : "Outdated: " + row.outdated());
+        pseudoClassStateChanged(OUTDATED, !row.outdated().isEmpty());
+        done.setVisible(row.done());
+        apply.setVisible(!row.moving() && !row.done());
         apply.setId("apply-" + row.process().home() + "-" + row.process().pid());
         progress.setVisible(row.moving());
+        progress.setProgress(row.moving() ? ProgressBar.INDETERMINATE_PROGRESS : 0);
         chevron.setIconCode(row.expanded() ? Feather.CHEVRON_DOWN : Feather.CHEVRON_RIGHT);
         reasonsButton.setAccessibleText(row.expanded() ? "hide the reasons" : "show the reasons");
-        box.getChildren().setAll(box.getChildren().getFirst());
+        box.getChildren().remove(reasons);
         if (row.expanded()) {
             reasons.getChildren()
                     .setAll(row.reasons().stream().map(DecisionCell::reason).toList());
             box.getChildren().add(reasons);
         }
         setAccessibleText(
-                "%s, %s, %s, %s, %s".formatted(row.program(), row.process(), row.route(), row.cause(), row.gain()));
+                "%s, %s, %s, %s, %s".formatted(row.program(), row.process(), row.route(), cause.getText(), row.gain()));
     }
 
     private static Label reason(String text) {
-        Label label = Controls.label("decision-reason", PlainText.of(text));
+        Label label = Controls.label("decision-reason", ReasonText.of(text));
         label.setWrapText(true);
         return label;
     }

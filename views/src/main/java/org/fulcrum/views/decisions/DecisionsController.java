@@ -1,37 +1,39 @@
 package org.fulcrum.views.decisions;
 
+import java.util.List;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.views.decisions.DecisionsModel.Row;
+import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.ProgramCommands;
 
-/** Handles the user's actions in the list of recommended moves. */
+/** Applies recommendations. */
 public final class DecisionsController {
-    private final DecisionsModel model;
-    private final MoveCommands moves;
+    private final SteadyRecommendations recommendations;
+    private final ProgramCommands commands;
     private final Notice.Board notices;
 
-    /** Creates a controller for one list of recommended moves. */
-    public DecisionsController(DecisionsModel model, MoveCommands moves, Notice.Board notices) {
-        this.model = model;
-        this.moves = moves;
+    /** Creates a controller for the recommendations of one window. */
+    public DecisionsController(SteadyRecommendations recommendations, ProgramCommands commands, Notice.Board notices) {
+        this.recommendations = recommendations;
+        this.commands = commands;
         this.notices = notices;
     }
 
     /**
-     * Orders the recommended move of a row. Does nothing if the process is already moving. Shows a notice if the
-     * process has ended.
+     * Orders exactly the move that the user has read. If the situation has changed, shows a notice instead. Does
+     * nothing if the program is already moving.
      */
-    public void apply(Row row) {
-        if (!model.exists(row.process())) {
-            notices.show(Notice.of(
-                    Notice.Tone.WARNING, row.program() + " (" + row.process() + ") has ended; nothing was moved."));
-        } else if (!moves.isMoving(row.process())) {
-            moves.move(row.process(), new Destination.Node(row.to()));
+    public void apply(Recommendation shown) {
+        if (commands.isMoving(shown.process())) {
+            return;
         }
-    }
-
-    /** Shows or hides the reasons of a row. */
-    public void toggle(Row row) {
-        model.toggle(row.process());
+        recommendations
+                .whyOutdated(shown)
+                .ifPresentOrElse(
+                        why -> notices.show(Notice.of(
+                                Notice.Tone.WARNING,
+                                "The situation has changed: %s. %s (%s) was not moved."
+                                        .formatted(why, recommendations.program(shown), shown.process()))),
+                        () -> commands.move(List.of(shown.process()), new Destination.Node(shown.to())));
     }
 }

@@ -1,5 +1,8 @@
 package org.fulcrum.views.decisions;
 
+import org.fulcrum.views.kit.AutomationText;
+import org.fulcrum.views.kit.ProgramCommands;
+import org.fulcrum.views.kit.SnapshotIndex;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -14,21 +17,14 @@ import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.NameOrder;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the recommended moves of the latest snapshot to rows of text. Does not use JavaFX. */
-public final class DecisionsModel {
-    private static final int COMMAND_CHARACTERS = 32;
+/** Converts the shown recommendations to rows of text. Does not use JavaFX. */
+final class DecisionsModel {
     private static final double MILLIS_PER_SECOND = 1_000;
-
-    private static final Comparator<Recommendation> BY_NODE_AND_PROCESS = Comparator.comparing(
-                    Recommendation::from, NameOrder.INSTANCE)
-            .thenComparing(r -> r.process().home(), NameOrder.INSTANCE)
-            .thenComparing(r -> r.process().pid());
 
     /**
      * One recommended move, as text for one row.
      *
-     * @param process key of the process to move
-     * @param to recommended target node
+     * @param move the recommendation that this row shows
      * @param program shortened command line of the process
      * @param route source node and target node
      * @param cause short reason for the move
@@ -37,10 +33,11 @@ public final class DecisionsModel {
      * @param reasons detailed reasons with figures
      * @param expanded whether the reasons are shown
      * @param moving whether the process is already moving or has been ordered to move
+     * @param done whether the program has arrived on the target
+     * @param outdated why the recommendation cannot be applied any more; else empty
      */
-    public record Row(
-            ProcessKey process,
-            String to,
+    record Row(
+            Recommendation move,
             String program,
             String route,
             String cause,
@@ -48,22 +45,34 @@ public final class DecisionsModel {
             String bytes,
             List<String> reasons,
             boolean expanded,
-            boolean moving) {}
+            boolean moving,
+            boolean done,
+            String outdated) {
+        ProcessKey process() {
+            return move.process();
+        }
 
-    private final MoveCommands moves;
-    private final Set<ProcessKey> expanded = new HashSet<>();
-    private @Nullable ClusterSnapshot snapshot;
-
-    /** Creates an empty model that asks {@code moves} which processes are moving. */
-    public DecisionsModel(MoveCommands moves) {
-        this.moves = moves;
+        /** Identifies the row. A row with another target is another row, and does not inherit the selection. */
+        String key() {
+            return move.process() + " " + route;
+        }
     }
 
-    /** Applies a new snapshot. */
-    public void apply(ClusterSnapshot latest) {
-        snapshot = latest;
+    private final SteadyRecommendations recommendations;
+    private final ProgramCommands commands;
+    private final Set<ProcessKey> expanded = new HashSet<>();
+    private @Nullable SnapshotIndex cluster;
+
+    DecisionsModel(SteadyRecommendations recommendations, ProgramCommands commands) {
+        this.recommendations = recommendations;
+        this.commands = commands;
+    }
+
+    /** Applies a new snapshot. The recommendations must have received the snapshot already. */
+    void apply(SnapshotIndex latest) {
+        cluster = latest;
         expanded.removeIf(key ->
-                latest.recommendations().stream().noneMatch(r -> r.process().equals(key)));
+                recommendations.shown().stream().noneMatch(r -> r.process().equals(key)));
     }
 
     /** Shows or hides the reasons of a row. */
@@ -73,75 +82,58 @@ public final class DecisionsModel {
         }
     }
 
-    /** Returns whether the process still exists in the latest snapshot. */
-    boolean exists(ProcessKey process) {
-        return latest().flatMap(s -> s.process(process)).isPresent();
+    /** Returns one row per shown recommendation. */
+    List<Row> rows() {
+        return recommendations.shown().stream().map(this::row).toList();
     }
 
-    private Optional<ClusterSnapshot> latest() {
-        return Optional.ofNullable(snapshot);
-    }
-
-    /**
-     * Returns the rows, sorted by source node, home node and process ID. So rows keep their order while the user reads
-     * the list.
-     */
-    public List<Row> rows() {
-        return latest().map(s -> s.recommendations().stream()
-                        .sorted(BY_NODE_AND_PROCESS)
-                        .map(r -> row(r, s))
-                        .toList())
-                .orElse(List.of());
-    }
-
-    private Row row(Recommendation r, ClusterSnapshot latest) {
-        String command =
-                latest.process(r.process()).map(ProcessSnapshot::command).orElse("");
+    private Row row(Recommendation r) {
+        boolean done = Optional.ofNullable(cluster)
+                .flatMap(latest -> latest.snapshot().process(r.process()).filter(p -> !latest.isLost(p)))
+                .filter(program -> program.node().equals(r.to()))
+                .isPresent();
+        boolean moving = !done && commands.isMoving(r.process());
         return new Row(
-                r.process(),
-                r.to(),
-                Formats.program(command, COMMAND_CHARACTERS),
+                r,
+                recommendations.program(r),
                 r.from() + " → " + r.to(),
                 "It " + r.cause(),
                 gain(r.gainSeconds()),
                 Formats.bytes(r.bytes()),
                 r.reasons(),
                 expanded.contains(r.process()),
-                moves.isMoving(r.process()));
+                moving,
+                done,
+                done || moving ? "" : recommendations.whyOutdated(r).orElse(""));
     }
 
     private static String gain(double seconds) {
         return seconds < 0
-                ? "no gain for the program itself"
+                ? "helps other programs"
                 : "saves about " + Formats.millis(seconds * MILLIS_PER_SECOND);
     }
 
-    /** Returns a sentence that says whether nodes may move processes automatically; empty before the first snapshot. */
-    public String automationText() {
-        return latest().map(ClusterSnapshot::policy)
-                .map(DecisionsModel::automationText)
-                .orElse("");
-    }
-
-    private static String automationText(PolicySnapshot policy) {
-        if (policy.version() == 0) {
-            return "Automation has never been set: each node uses its own configuration.";
+    /** Returns a sentence with the level of automation that nodes report; empty before the first snapshot. */
+    String automationText() {
+        if (cluster == null) {
+            return "";
         }
-        return switch (policy.automation()) {
-            case "full" -> "Automation is full: nodes move programs automatically.";
-            case "partial" -> "Automation is partial: a running program moves only when a user orders the move.";
-            default -> "Automation is manual: a program moves only when a user orders the move.";
+        String effect = switch (AutomationText.commonLevel(cluster).orElse("")) {
+            case "full" -> ": nodes move programs automatically.";
+            case "partial" -> ": a running program moves only when a user orders the move.";
+            case "manual" -> ": a program moves only when a user orders the move.";
+            default -> ".";
         };
+        return "Automation is " + AutomationText.of(cluster) + effect;
     }
 
     /** Returns the text to show when there are no recommendations. */
-    public String emptyText() {
-        return latest().map(ClusterSnapshot::policy)
-                .map(policy -> policy.automation().equals("full")
-                        ? "No recommendations: nodes make useful moves automatically. Activity lists these moves and"
-                                + " their reasons."
-                        : "No recommendations: no process would run better on another node. Nodes check this once per"
-                                + " second.")
-                .orElse("Waiting for information about the cluster…");
+    String emptyText() {
+        if (cluster == null) {
+            return "Waiting for information about the cluster…";
+        }
+        return AutomationText.commonLevel(cluster).orElse("").equals("full")
+                ? "No recommendations: nodes make useful moves automatically. Events lists these moves and their reasons."
+                : "No recommendations: no program would save 5 s or more on another node.";
     }
 }

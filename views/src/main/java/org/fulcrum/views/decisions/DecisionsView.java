@@ -1,5 +1,9 @@
 package org.fulcrum.views.decisions;
 
+import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.ProgramCommands;
+import org.fulcrum.views.kit.Screen;
+import org.fulcrum.views.kit.SnapshotIndex;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,7 +25,8 @@ import org.fulcrum.views.kit.ListSync;
 import org.jspecify.annotations.Nullable;
 
 /** List of recommended moves. Enter or the Apply button orders a move. Space shows or hides its reasons. */
-public final class DecisionsView extends VBox {
+public final class DecisionsView extends VBox implements Screen {
+    private final SteadyRecommendations recommendations;
     private final DecisionsModel model;
     private final DecisionsController controller;
     private final ObservableList<Row> rows = FXCollections.observableArrayList();
@@ -31,16 +36,18 @@ public final class DecisionsView extends VBox {
     private final Label emptyText = Controls.label("placeholder-text");
     private final Label keys = Controls.label("caption", "Arrow keys choose, Enter applies, Space shows the reasons");
 
-    /** Creates a view that shows the model and sends user actions to the controller. */
-    public DecisionsView(DecisionsModel model, DecisionsController controller) {
+    /** Creates a view of the recommendations of a window. The window passes each snapshot to them first. */
+    public DecisionsView(SteadyRecommendations recommendations, ProgramCommands commands, Notice.Board notices) {
         super(12);
-        this.model = model;
-        this.controller = controller;
+        this.recommendations = recommendations;
+        model = new DecisionsModel(recommendations, commands);
+        controller = new DecisionsController(recommendations, commands, notices);
         getStyleClass().add("decisions-view");
         automationText.setId("decisions-mode");
         Controls.collapseWhenHidden(keys);
         emptyText.setId("decisions-nothing");
         emptyText.setWrapText(true);
+        title.setMinWidth(USE_PREF_SIZE);
         HBox head = new HBox(16, title, automationText);
         head.setAlignment(Pos.BASELINE_LEFT);
         prepareList();
@@ -53,6 +60,7 @@ public final class DecisionsView extends VBox {
         list.setAccessibleText("recommended moves");
         list.setPlaceholder(emptyText);
         list.setCellFactory(view -> new DecisionCell(this::apply, this::toggle));
+        list.hoverProperty().subscribe((before, over) -> recommendations.hold(over && !rows.isEmpty()));
         VBox.setVgrow(list, Priority.ALWAYS);
         list.addEventFilter(KeyEvent.KEY_PRESSED, event -> {
             switch (event.getCode()) {
@@ -71,26 +79,33 @@ public final class DecisionsView extends VBox {
     }
 
     private void apply(Row row) {
-        controller.apply(row);
+        controller.apply(row.move());
         render();
     }
 
     private void toggle(Row row) {
-        controller.toggle(row);
+        model.toggle(row.process());
         render();
     }
 
-    /** Shows the recommendations of a snapshot. */
-    public void show(ClusterSnapshot snapshot) {
-        model.apply(snapshot);
+    @Override
+    public void show(SnapshotIndex cluster) {
+        model.apply(cluster);
         render();
+        if (list.isHover()) {
+            recommendations.hold(!rows.isEmpty());
+        }
     }
 
     private void render() {
         List<Row> latest = model.rows();
         Row selected = list.getSelectionModel().getSelectedItem();
-        ListSync.syncValues(rows, latest, Row::process);
-        select(selected == null ? null : selected.process());
+        if (rows.stream().map(Row::key).toList().equals(latest.stream().map(Row::key).toList())) {
+            ListSync.syncValues(rows, latest, Row::key);
+        } else {
+            rows.setAll(latest);
+        }
+        select(selected == null ? null : selected.key());
         title.setText(latest.isEmpty() ? "Recommendations" : Formats.quantity(latest.size(), "recommendation"));
         automationText.setText(model.automationText());
         emptyText.setText(model.emptyText());
@@ -98,12 +113,12 @@ public final class DecisionsView extends VBox {
     }
 
     /**
-     * Selects the row of the given process. If that row is gone, clears the selection, so that Enter cannot apply a
+     * Selects the row with the given key. If that row is gone, clears the selection, so that Enter cannot apply a
      * different move.
      */
-    private void select(@Nullable ProcessKey process) {
+    private void select(@Nullable String key) {
         rows.stream()
-                .filter(row -> row.process().equals(process))
+                .filter(row -> row.key().equals(key))
                 .findFirst()
                 .ifPresentOrElse(list.getSelectionModel()::select, list.getSelectionModel()::clearSelection);
     }

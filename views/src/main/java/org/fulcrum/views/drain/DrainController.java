@@ -37,9 +37,9 @@ public final class DrainController extends PlanController implements NodeCommand
      * the shown node for a new plan.
      */
     @Override
-    public void apply(ClusterSnapshot snapshot) {
+    protected void update(Runnable applySnapshot) {
         DrainStage before = model.stage();
-        super.apply(snapshot);
+        applySnapshot.run();
         if (before != DrainStage.PLANNING && model.stage() == DrainStage.PLANNING) {
             requestPlan();
         }
@@ -122,7 +122,7 @@ public final class DrainController extends PlanController implements NodeCommand
 
     private void orderSucceeded(String node, NodeAvailability availability) {
         if (availability.isOpen()) {
-            closeAfterSuccess(node, node + " takes processes again.");
+            closeAfterSuccess(node, node + " takes programs again.");
         } else {
             String notice = node + " is " + Formats.availability(availability) + ".";
             showSuccess(node, () -> model.orderSucceeded(availability), notice);

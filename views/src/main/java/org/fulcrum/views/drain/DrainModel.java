@@ -1,5 +1,6 @@
 package org.fulcrum.views.drain;
 
+import org.fulcrum.views.kit.SwitchOff;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +63,7 @@ public final class DrainModel extends PlanModel {
 
     /** Returns the latest information about the shown node; empty if the node is not in the cluster now. */
     public Optional<NodeSnapshot> nodeSnapshot() {
-        return snapshot().flatMap(s -> subject().flatMap(s::node));
+        return subject().flatMap(name -> index().flatMap(cluster -> cluster.node(name)));
     }
 
     @Override
@@ -81,6 +82,9 @@ public final class DrainModel extends PlanModel {
 
     /** Returns what the pane shows now. */
     public DrainStage stage() {
+        if (subject().flatMap(name -> index().filter(cluster -> cluster.isDead(name))).isPresent()) {
+            return DrainStage.DEAD;
+        }
         return nodeSnapshot().isEmpty()
                 ? DrainStage.ABSENT
                 : DrainStage.of(availability().state(), toDrain);
@@ -116,11 +120,25 @@ public final class DrainModel extends PlanModel {
      * node.
      */
     public long deputies() {
-        return snapshot().stream()
-                .flatMap(s -> s.processes().stream())
-                .filter(p -> isShown(p.key().home()) && !isShown(p.node()))
-                .filter(p -> p.residency() != Residency.LOST)
-                .count();
+        return subject()
+                .flatMap(name -> index().map(cluster -> cluster.programsAwayFrom(name).size()))
+                .orElse(0);
+    }
+
+    /** Returns whether the machine of the shown node can be switched off without losing a program. */
+    public boolean isSafeToSwitchOff() {
+        return subject()
+                .flatMap(name -> index().filter(cluster -> SwitchOff.isSafe(cluster, name)))
+                .isPresent();
+    }
+
+    /** Returns whether the machine can be switched off, as text; empty before a drain is ordered. */
+    public String switchOffText() {
+        return stage() == DrainStage.DRAINING || stage() == DrainStage.DRAINED
+                ? subject()
+                        .flatMap(name -> index().map(cluster -> SwitchOff.text(cluster, name)))
+                        .orElse("")
+                : "";
     }
 
     /** Returns the programs of the drain plan or, during a drain, the programs that are still on the node. */

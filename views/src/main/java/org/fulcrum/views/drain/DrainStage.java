@@ -14,6 +14,8 @@ public enum DrainStage {
     DRAINING,
     /** The drain is complete: no process runs on the node. */
     DRAINED,
+    /** The node has died, so it accepts no orders. */
+    DEAD,
     /** The node is not in the cluster now. */
     ABSENT;
 

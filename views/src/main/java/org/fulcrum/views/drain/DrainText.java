@@ -17,18 +17,19 @@ final class DrainText {
         return switch (stage) {
             case CORDONING, CORDONED -> "Cordon " + node;
             case PLANNING, DRAINING, DRAINED -> "Drain " + node;
-            case ABSENT -> node;
+            case DEAD, ABSENT -> node;
         };
     }
 
     /** Returns a sentence about the current state of the node. */
     static String headline(DrainModel model, String node) {
         return switch (model.stage()) {
-            case CORDONING -> node + " will take no more processes. Its current processes stay.";
-            case CORDONED -> node + " takes no processes. Its current processes stay.";
+            case CORDONING -> node + " will take no more programs. Its current programs stay.";
+            case CORDONED -> node + " takes no programs. Its current programs stay.";
             case PLANNING -> plan(model.plan(), node);
             case DRAINING -> progress(model.progress(), node);
             case DRAINED -> "Nothing runs on " + node + " any more.";
+            case DEAD -> node + " is dead, so it cannot be drained or cordoned.";
             case ABSENT -> node + " is not in the cluster now. Its state is shown when it is back.";
         };
     }
@@ -45,7 +46,7 @@ final class DrainText {
 
     private static String plan(DrainPlan plan) {
         if (plan.departures().isEmpty() && plan.blocked().isEmpty()) {
-            return "Nothing runs on " + plan.node() + ". It will take no processes.";
+            return "Nothing runs on " + plan.node() + ". It will take no programs.";
         }
         String leave = "%s would leave %s with at most %s, in about %s"
                 .formatted(
@@ -74,20 +75,15 @@ final class DrainText {
                         ? known.plan().deputies()
                         : 0;
             case DRAINED -> model.deputies();
-            case CORDONING, CORDONED, DRAINING, ABSENT -> 0;
+            case CORDONING, CORDONED, DRAINING, DEAD, ABSENT -> 0;
         };
         String elsewhere = count == 1
-                ? " runs on another node. Its deputy stays on "
-                : " run on other nodes. Their deputies stay on ";
+                ? " runs on another node. It still needs %s for its files and connections, and is lost"
+                : " run on other nodes. They still need %s for their files and connections, and are lost";
         return count == 0
                 ? ""
-                : Formats.quantity(count, "program") + " of " + node + elsewhere + node
-                        + ", so the Fulcrum runtime there must keep running.";
-    }
-
-    /** Returns the state of the node, and who ordered it, when and why; empty if the node takes processes. */
-    static String stateDescription(NodeAvailability availability) {
-        return availability.isOpen() ? "" : PlainText.of(availability.describe());
+                : Formats.quantity(count, "program") + " of " + node + elsewhere.replace("%s", node) + " if " + node
+                        + " is switched off.";
     }
 
     /** Returns the label of the button that sends the order. */
@@ -97,7 +93,7 @@ final class DrainText {
 
     /** Returns the label of the button that lets the node take processes again. */
     static String acceptLabel(DrainStage stage) {
-        return stage == DrainStage.DRAINING ? "Stop draining" : "Take processes again";
+        return stage == DrainStage.DRAINING ? "Stop draining" : "Take programs again";
     }
 
     /** Returns the text of the notice about a failed order. */
@@ -105,7 +101,7 @@ final class DrainText {
         String result = switch (order) {
             case CORDON -> "is not cordoned";
             case DRAIN -> "is not drained";
-            case OPEN -> "does not take processes again";
+            case OPEN -> "does not take programs again";
         };
         return node + " " + result + ": " + why;
     }

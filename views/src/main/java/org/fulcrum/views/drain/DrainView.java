@@ -1,5 +1,8 @@
 package org.fulcrum.views.drain;
 
+import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.SwitchOffLabel;
+import java.time.ZoneId;
 import javafx.geometry.Pos;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
@@ -25,6 +28,7 @@ public final class DrainView extends PlanView {
     private final DrainController controller;
     private final AvailabilityBadge badge = new AvailabilityBadge();
     private final Label stateDescription = label("drain-word", "caption");
+    private final SwitchOffLabel switchOff = new SwitchOffLabel("drain-switch-off");
     private final ProgramTable programs = new ProgramTable();
     private final BlockedProgramList blockedPrograms = new BlockedProgramList();
     private final Label reasonLabel = new Label("Reason");
@@ -45,6 +49,7 @@ public final class DrainView extends PlanView {
                 header(badge),
                 stateDescription,
                 headline,
+                switchOff,
                 note,
                 progress,
                 programs,
@@ -91,8 +96,10 @@ public final class DrainView extends PlanView {
     protected void render(String node) {
         DrainStage stage = model.stage();
         NodeAvailability availability = model.availability();
-        badge.show(availability);
-        showIfAny(stateDescription, DrainText.stateDescription(availability));
+        badge.show(stage == DrainStage.DEAD ? NodeAvailability.OPEN : availability);
+        SwitchOffLabel.markBadge(badge, model.isSafeToSwitchOff());
+        switchOff.show(model.switchOffText(), model.isSafeToSwitchOff());
+        showIfAny(stateDescription, availability.isOpen() ? "" : Formats.order(availability, ZoneId.systemDefault()));
         showState(
                 DrainText.title(stage, node),
                 DrainText.headline(model, node),
@@ -119,6 +126,6 @@ public final class DrainView extends PlanView {
         refreshButton.setDisable(model.plan() instanceof PlanRequest.Pending);
         confirm.setText(DrainText.confirmLabel(stage));
         revert.setText(DrainText.acceptLabel(stage));
-        showButtons(stage.asksForReason(), stage != DrainStage.ABSENT && !availability.isOpen());
+        showButtons(stage.asksForReason(), stage != DrainStage.ABSENT && stage != DrainStage.DEAD && !availability.isOpen());
     }
 }

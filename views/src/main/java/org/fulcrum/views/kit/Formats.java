@@ -20,7 +20,9 @@ public final class Formats {
     public static final String UNKNOWN = "n/a";
 
     private static final String[] BYTE_UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss z", Locale.ENGLISH);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ENGLISH);
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ISO_LOCAL_DATE;
+    private static final DateTimeFormatter ZONE = DateTimeFormatter.ofPattern("z", Locale.ENGLISH);
     private static final Set<String> INTERPRETERS = Set.of(
             "python", "pypy", "perl", "ruby", "node", "php", "lua", "julia", "Rscript", "java", "sh", "bash", "dash",
             "zsh", "tclsh", "octave");
@@ -141,6 +143,16 @@ public final class Formats {
                 : availability.word();
     }
 
+    /** Describes the state of a node with its order, such as {@code drained since … by root@n1: new memory}. */
+    public static String order(NodeAvailability availability, ZoneId zone) {
+        if (availability.isOpen() || availability.since().equals(Instant.EPOCH)) {
+            return availability.word();
+        }
+        return PlainText.of(availability.word() + " since " + time(availability.since(), zone) + " by "
+                + availability.orderedBy()
+                + (availability.reason().isEmpty() ? "" : ": " + availability.reason()));
+    }
+
     /**
      * Describes whether another site is attached. For a detached site, adds how many processes still have to return
      * home.
@@ -154,7 +166,17 @@ public final class Formats {
 
     /** Formats a time with its date and zone, for example {@code 2026-01-02 04:04:05 CET}. */
     public static String time(Instant time, ZoneId zone) {
-        return TIME.format(time.atZone(zone.equals(ZoneOffset.UTC) ? ZoneId.of("UTC") : zone));
+        return DATE.format(time.atZone(zone)) + " " + timeOfDay(time, zone);
+    }
+
+    /** Formats a time with its zone but without its date, for example {@code 04:04:05 CET}. */
+    public static String timeOfDay(Instant time, ZoneId zone) {
+        return TIME.format(time.atZone(zone)) + " " + zone(time, zone);
+    }
+
+    /** Returns the short name that a zone has at a time, for example {@code CEST} in summer. */
+    public static String zone(Instant time, ZoneId zone) {
+        return zone.equals(ZoneOffset.UTC) ? "UTC" : ZONE.format(time.atZone(zone));
     }
 
     /**

@@ -1,5 +1,6 @@
 package org.fulcrum.views.plan;
 
+import org.fulcrum.views.kit.SnapshotIndex;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -29,8 +30,18 @@ public abstract class PlanController {
     }
 
     /** Applies a new snapshot. */
-    public void apply(ClusterSnapshot snapshot) {
-        model.apply(snapshot);
+    public final void apply(SnapshotIndex cluster) {
+        update(() -> model.apply(cluster.snapshot(), cluster));
+    }
+
+    /** Applies a new snapshot that has no index yet. */
+    public final void apply(ClusterSnapshot snapshot) {
+        update(() -> model.apply(snapshot, null));
+    }
+
+    /** Runs a task that passes a snapshot to the model. A subclass can compare the model before and after. */
+    protected void update(Runnable applySnapshot) {
+        applySnapshot.run();
     }
 
     /** Closes the pane. An order that was sent is still carried out. */

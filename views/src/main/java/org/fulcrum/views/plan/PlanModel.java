@@ -1,5 +1,6 @@
 package org.fulcrum.views.plan;
 
+import org.fulcrum.views.kit.SnapshotIndex;
 import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public abstract class PlanModel {
     }
 
     private @Nullable ClusterSnapshot snapshot;
+    private @Nullable SnapshotIndex index;
     private @Nullable String subject;
     private boolean orderPending;
     private String error = "";
@@ -38,11 +40,22 @@ public abstract class PlanModel {
         listener.run();
     }
 
-    /** Applies a new snapshot. */
-    public final void apply(ClusterSnapshot latest) {
+    /** Applies a new snapshot. Calls the listener only while the pane is open. */
+    final void apply(ClusterSnapshot latest, @Nullable SnapshotIndex latestIndex) {
         snapshot = latest;
+        index = latestIndex;
         snapshotChanged(latest);
-        changed();
+        if (subject != null) {
+            changed();
+        }
+    }
+
+    /** Returns the index of the latest snapshot; empty before the first one. Builds the index if there is none. */
+    protected final Optional<SnapshotIndex> index() {
+        if (index == null && snapshot != null) {
+            index = new SnapshotIndex(snapshot);
+        }
+        return Optional.ofNullable(index);
     }
 
     /** Updates the fields that depend on the latest snapshot. */

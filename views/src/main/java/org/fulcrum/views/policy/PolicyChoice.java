@@ -28,9 +28,9 @@ public record PolicyChoice(String value, String name, String effect) {
 
     /** The values of {@link #AGGRESSIVENESS}. The figures come from docs/balancing.md. */
     static final List<PolicyChoice> AGGRESSIVENESS_CHOICES = List.of(
-            new PolicyChoice("1", "1  Reluctant", "at least 3 times cheaper, stays 60 s, 1 move at a time"),
-            new PolicyChoice("2", "2  Careful", "at least 2 times cheaper, stays 20 s, 2 moves at a time"),
-            new PolicyChoice("3", "3  Balanced", "at least 1.2 times cheaper, stays 3 s, 4 moves at a time"),
-            new PolicyChoice("4", "4  Eager", "at least 1.1 times cheaper, stays 2 s, 6 moves at a time"),
-            new PolicyChoice("5", "5  Restless", "cheaper by any amount, stays 1 s, 8 moves at a time"));
+            new PolicyChoice("1", "1  Reluctant", "at least 3 times as good, stays 60 s, 1 move at a time"),
+            new PolicyChoice("2", "2  Careful", "at least 2 times as good, stays 20 s, 2 moves at a time"),
+            new PolicyChoice("3", "3  Balanced", "at least 1.2 times as good, stays 3 s, 4 moves at a time"),
+            new PolicyChoice("4", "4  Eager", "at least 1.1 times as good, stays 2 s, 6 moves at a time"),
+            new PolicyChoice("5", "5  Restless", "better by any amount, stays 1 s, 8 moves at a time"));
 }

@@ -28,7 +28,7 @@ public final class PolicyController {
      */
     public void change(String setting, String value) {
         if (model.outcome() == PolicyModel.Outcome.PENDING
-                || model.changedByUser() && model.value(setting).equals(value)) {
+                || model.isSet(setting) && model.value(setting).equals(value)) {
             return;
         }
         String change = setting + " " + value;

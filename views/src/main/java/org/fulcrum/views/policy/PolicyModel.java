@@ -1,5 +1,8 @@
 package org.fulcrum.views.policy;
 
+import org.fulcrum.views.kit.AutomationText;
+import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.SnapshotIndex;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
@@ -12,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The policy of the cluster as this console knows it. Does not use JavaFX. Calls one listener after every change. */
 public final class PolicyModel {
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
-
     /** State of the latest policy change that was ordered from this console. */
     public enum Outcome {
         /** No change has been ordered. */
@@ -28,6 +29,7 @@ public final class PolicyModel {
 
     private final ZoneId zone;
     private @Nullable PolicySnapshot policy;
+    private @Nullable SnapshotIndex cluster;
     private Outcome outcome = Outcome.NONE;
     private String statusText = "";
     private Runnable listener = () -> {};
@@ -43,8 +45,9 @@ public final class PolicyModel {
     }
 
     /** Applies a new snapshot. Ignores its policy if the answer to a change has already brought a newer version. */
-    public void apply(ClusterSnapshot snapshot) {
-        updatePolicy(snapshot.policy());
+    public void apply(SnapshotIndex latest) {
+        cluster = latest;
+        updatePolicy(latest.snapshot().policy());
         listener.run();
     }
 
@@ -89,18 +92,30 @@ public final class PolicyModel {
 
     /**
      * Returns the value of {@link PolicyChoice#AUTOMATION} or {@link PolicyChoice#AGGRESSIVENESS}; empty before the
-     * first snapshot.
+     * first snapshot. If nobody has set the automation, returns the level that all nodes report, or else an empty text.
      */
     public String value(String setting) {
+        if (setting.equals(PolicyChoice.AUTOMATION) && !isSet(setting)) {
+            return Optional.ofNullable(cluster).flatMap(AutomationText::commonLevel).orElse("");
+        }
         return Optional.ofNullable(policy)
                 .map(p ->
                         setting.equals(PolicyChoice.AUTOMATION) ? p.automation() : Integer.toString(p.aggressiveness()))
                 .orElse("");
     }
 
-    /** Returns whether a user has ever changed the policy. If not, each node uses its own configuration. */
-    boolean changedByUser() {
-        return policy != null && policy.version() > 0;
+    /** Returns whether a user has set a setting. If not, each node uses its own configuration. */
+    boolean isSet(String setting) {
+        return policy != null && policy.settings().containsKey(setting);
+    }
+
+    /** Returns a sentence with the level of automation that nodes report; empty before the first snapshot. */
+    public String reportedAutomation() {
+        if (cluster == null) {
+            return "";
+        }
+        return "Automation is " + AutomationText.of(cluster)
+                + (isSet(PolicyChoice.AUTOMATION) ? "." : ", from the configuration of each node.");
     }
 
     /** Returns a sentence that says who changed the policy last, and when. */
@@ -110,12 +125,12 @@ public final class PolicyModel {
             return "Waiting for information about the cluster…";
         }
         return current.version() == 0
-                ? "The policy has never been changed: each node uses its own configuration. The marked values are the"
-                        + " defaults."
+                ? "The policy has never been changed: each node uses its own configuration. The marked"
+                        + " aggressiveness is the default."
                 : "Last changed by %s at %s (version %d)."
                         .formatted(
                                 PlainText.of(current.changedBy()),
-                                TIME.format(current.since().atZone(zone)),
+                                Formats.time(current.since(), zone),
                                 current.version());
     }
 

@@ -1,5 +1,8 @@
 package org.fulcrum.views.policy;
 
+import org.fulcrum.views.kit.Screen;
+import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.runtime.api.PlainText;
 import java.util.Map;
 import javafx.css.PseudoClass;
 import javafx.scene.control.Label;
@@ -13,7 +16,7 @@ import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
 /** Screen that shows the current policy, who changed it last, and the values that the user can select. */
-public final class PolicyView extends ScrollPane {
+public final class PolicyView extends ScrollPane implements Screen {
     private static final PseudoClass REFUSED = PseudoClass.getPseudoClass("refused");
     private static final double MAX_WIDTH = 980;
     private static final double NAME_COLUMN_WIDTH = 180;
@@ -21,6 +24,7 @@ public final class PolicyView extends ScrollPane {
     private final PolicyModel model;
     private final ChoiceList automation;
     private final ChoiceList aggressiveness;
+    private final Label reported = Controls.label("section-title");
     private final Label lastChange = Controls.label("caption");
     private final FontIcon icon = new FontIcon(Feather.CHECK_CIRCLE);
     private final Label changeStatus = new Label("", icon);
@@ -38,7 +42,7 @@ public final class PolicyView extends ScrollPane {
                 value -> change(controller, PolicyChoice.AUTOMATION, value));
         aggressiveness = new ChoiceList(
                 "Aggressiveness",
-                "How easily the cluster moves programs. Each value sets how much cheaper the new node must be, how long"
+                "How easily the cluster moves programs. Each value sets how much better the new node must be, how long"
                         + " a program then stays there at least, and how many programs move at a time.",
                 PolicyChoice.AGGRESSIVENESS,
                 PolicyChoice.AGGRESSIVENESS_CHOICES,
@@ -51,6 +55,8 @@ public final class PolicyView extends ScrollPane {
     }
 
     private VBox content() {
+        reported.setId("policy-reported");
+        reported.setWrapText(true);
         lastChange.setId("policy-author");
         lastChange.setWrapText(true);
         changeStatus.setId("policy-answer");
@@ -63,7 +69,7 @@ public final class PolicyView extends ScrollPane {
         half.setPercentWidth(50);
         choices.getColumnConstraints().addAll(half, half);
         choices.addRow(0, automation, aggressiveness);
-        VBox content = new VBox(16, lastChange, choices, changeStatus, individualSettingsTitle, individualSettings);
+        VBox content = new VBox(12, new VBox(4, reported, lastChange), choices, changeStatus, individualSettingsTitle, individualSettings);
         Controls.collapseWhenHidden(changeStatus, individualSettingsTitle, individualSettings);
         content.setMaxWidth(MAX_WIDTH);
         content.getStyleClass().add("policy-content");
@@ -79,14 +85,15 @@ public final class PolicyView extends ScrollPane {
         render();
     }
 
-    /** Shows the policy of a snapshot. */
-    public void show(ClusterSnapshot snapshot) {
-        model.apply(snapshot);
+    @Override
+    public void show(SnapshotIndex cluster) {
+        model.apply(cluster);
     }
 
     private void render() {
         automation.mark(model.value(PolicyChoice.AUTOMATION));
         aggressiveness.mark(model.value(PolicyChoice.AGGRESSIVENESS));
+        reported.setText(model.reportedAutomation());
         lastChange.setText(model.lastChange());
         changeStatus.setText(model.statusText());
         changeStatus.setVisible(!model.statusText().isEmpty());
@@ -104,8 +111,8 @@ public final class PolicyView extends ScrollPane {
     private void renderIndividualSettings(Map<String, String> parameters) {
         individualSettings.getChildren().clear();
         parameters.forEach((name, value) -> {
-            Label caption = Controls.label("caption", name);
-            Label figure = Controls.label("figure", value);
+            Label caption = Controls.label("caption", PlainText.of(name));
+            Label figure = Controls.label("figure", PlainText.of(value));
             individualSettings.addRow(individualSettings.getRowCount(), caption, figure);
         });
         individualSettings.setVisible(!parameters.isEmpty());

@@ -1,34 +1,21 @@
 package org.fulcrum.views.processes;
 
-import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
-import org.fulcrum.runtime.api.ProcessSnapshot;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.kit.WordFilter;
 
-/**
- * Accepts a process if every word of the filter text occurs in its key, node, user, residency or command. Ignores upper
- * and lower case.
- */
-final class ProcessFilter implements Predicate<ProcessSnapshot> {
-    private final List<String> words;
+/** Accepts a program if every word of the filter text occurs in its key, node, user, state or command. */
+final class ProcessFilter implements Predicate<ProgramEntry> {
+    private final WordFilter words;
 
     ProcessFilter(String text) {
-        words = text.isBlank()
-                ? List.of()
-                : List.of(text.strip().toLowerCase(Locale.ROOT).split("\\s+", -1));
+        words = new WordFilter(text);
     }
 
     @Override
-    public boolean test(ProcessSnapshot process) {
-        String all = String.join(
-                        "\n",
-                        process.key().toString(),
-                        process.node(),
-                        process.user(),
-                        Formats.residency(process.residency()),
-                        process.command())
-                .toLowerCase(Locale.ROOT);
-        return words.stream().allMatch(all::contains);
+    public boolean test(ProgramEntry program) {
+        return words.isEmpty()
+                || words.matches(
+                        program.key().toString(), program.node(), program.user(), program.state(), program.command());
     }
 }

@@ -1,153 +1,168 @@
 package org.fulcrum.views.processes;
 
-import atlantafx.base.controls.CustomTextField;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
-import javafx.beans.property.ReadOnlyObjectWrapper;
-import javafx.collections.FXCollections;
-import javafx.collections.ObservableList;
-import javafx.collections.transformation.FilteredList;
-import javafx.collections.transformation.SortedList;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import javafx.geometry.Pos;
 import javafx.scene.control.Label;
-import javafx.scene.control.TableCell;
-import javafx.scene.control.TableColumn;
-import javafx.scene.control.TableView;
+import javafx.scene.control.SelectionMode;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
-import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.views.kit.BackgroundUpdate;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.FilterField;
 import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.HomeBadge;
 import org.fulcrum.views.kit.HomePalette;
-import org.fulcrum.views.kit.ListSync;
+import org.fulcrum.views.kit.IndexedRows;
+import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.ProgramCommands;
+import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.kit.Screen;
+import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.SteadyTable;
 import org.jspecify.annotations.Nullable;
-import org.kordamp.ikonli.feather.Feather;
-import org.kordamp.ikonli.javafx.FontIcon;
 
-/** Screen with a table of the processes in the cluster and a filter field. */
-public final class ProcessesView extends VBox {
-    private final ObservableList<ProcessSnapshot> processes = FXCollections.observableArrayList();
-    private final FilteredList<ProcessSnapshot> visibleProcesses = new FilteredList<>(processes);
-    private final TableView<ProcessSnapshot> table = new TableView<>();
-    private final CustomTextField filter = new CustomTextField();
+/** Screen with a table of all programs, commands for the selected programs, and a diagnosis of one program. */
+public final class ProcessesView extends VBox implements Screen {
+    /**
+     * A listing with the circumstances of its computation.
+     *
+     * @param choice value of {@link ProcessesView#choice} when the computation began
+     * @param held whether the rows have kept their places
+     */
+    private record Result(ProgramListing listing, int choice, boolean held) {}
+
+    private final SteadyTable<ProgramEntry> table = new SteadyTable<>("process-table", ProgramEntry::mark);
+    private final FilterField filter = new FilterField("process-filter", "Command, pid, user, node or state", table);
     private final Label count = Controls.label("caption");
+    private final Label placeholder = Controls.label("placeholder-text", "Waiting for information about the cluster…");
+    private final ProgramColumns columns;
+    private final ActionBar actions;
+    private final DiagnosisPanel diagnosis;
+    private final BackgroundUpdate<Result> update;
+    private ProgramListing listing = ProgramListing.EMPTY;
+    private @Nullable SnapshotIndex cluster;
+    private @Nullable ProcessKey toReveal;
 
-    /** Creates an empty table. */
-    public ProcessesView(HomePalette palette) {
-        super(12);
-        getStyleClass().add("processes-view");
-        filter.setId("process-filter");
-        filter.setLeft(new FontIcon(Feather.SEARCH));
-        filter.setPromptText("Filter by command, pid, user, node or state");
-        filter.setAccessibleText("filter");
+    /** Counts the user's changes of filter and order. These changes rearrange the rows also under the pointer. */
+    private int choice;
+
+    private int shownChoice;
+
+    /**
+     * Creates an empty screen.
+     *
+     * @param fxThread executor that runs tasks on the JavaFX thread
+     * @param background executor that filters and sorts
+     */
+    public ProcessesView(
+            Operator operator,
+            ProgramCommands commands,
+            Notice.Board notices,
+            HomePalette palette,
+            Executor fxThread,
+            Executor background) {
+        super(10);
+        getStyleClass().add("programs-view");
+        columns = new ProgramColumns(table, palette);
+        table.getSelectionModel().setSelectionMode(SelectionMode.MULTIPLE);
+        actions = new ActionBar(table, commands, new TermsController(operator, notices, fxThread));
+        diagnosis = new DiagnosisPanel(commands);
+        update = new BackgroundUpdate<>(fxThread, background, this::prepare, this::showResult);
+        layOut();
+        table.onSelection(this::showSelection);
+        table.setOnSort(event -> choiceChanged());
+        filter.textProperty().subscribe((before, now) -> choiceChanged());
+    }
+
+    private void layOut() {
+        table.setAccessibleText("programs");
+        table.setPlaceholder(placeholder);
+        count.setId("process-count");
+        count.setMinWidth(USE_PREF_SIZE);
         filter.setPrefWidth(380);
-        filter.textProperty().subscribe(text -> applyFilter(text == null ? "" : text));
-        HBox top = new HBox(16, filter, count);
+        HBox top = new HBox(12, filter, Controls.space(), actions);
         top.setAlignment(Pos.CENTER_LEFT);
-        table.setId("process-table");
-        addColumns(palette);
-        VBox.setVgrow(table, Priority.ALWAYS);
-        getChildren().addAll(top, table);
+        HBox middle = new HBox(12, table, diagnosis);
+        HBox.setHgrow(table, Priority.ALWAYS);
+        VBox.setVgrow(middle, Priority.ALWAYS);
+        middle.setMinHeight(0);
+        Label keys = Controls.label("caption", "Shift and Ctrl select several programs. Drag them to move them.");
+        getChildren().addAll(top, middle, new HBox(12, count, Controls.space(), keys));
     }
 
-    private void addColumns(HomePalette palette) {
-        table.setColumnResizePolicy(TableView.CONSTRAINED_RESIZE_POLICY_FLEX_LAST_COLUMN);
-        TableColumn<ProcessSnapshot, String> home =
-                column("Home", 90, p -> p.key().home());
-        home.setCellFactory(column -> new HomeCell(palette));
-        table.getColumns().add(home);
-        addNumberColumn("PID", 80, p -> p.key().pid(), pid -> Integer.toString(pid));
-        table.getColumns().add(column("Runs on", 90, ProcessSnapshot::node));
-        table.getColumns().add(column("State", 100, p -> Formats.residency(p.residency())));
-        table.getColumns().add(column("User", 90, p -> PlainText.of(p.user())));
-        addNumberColumn("CPU", 80, ProcessSnapshot::cpuPercent, Formats::percent);
-        addNumberColumn("Resident", 100, ProcessSnapshot::residentBytes, Formats::bytes);
-        addNumberColumn("Threads", 80, ProcessSnapshot::threads, threads -> Formats.count(threads));
-        addNumberColumn("Moves", 75, ProcessSnapshot::moves, moves -> Formats.count(moves));
-        addNumberColumn("Forwarded", 105, ProcessSnapshot::forwardedCalls, calls -> Formats.count(calls) + " calls");
-        table.getColumns().add(column("Command", 320, p -> PlainText.of(p.command())));
-        table.setPlaceholder(new Label("No managed process matches the filter."));
-        SortedList<ProcessSnapshot> sorted = new SortedList<>(visibleProcesses);
-        sorted.comparatorProperty().bind(table.comparatorProperty());
-        table.setItems(sorted);
+    @Override
+    public void show(SnapshotIndex latest) {
+        cluster = latest;
+        update.request();
     }
 
-    private static TableColumn<ProcessSnapshot, String> column(
-            String name, double width, Function<ProcessSnapshot, String> text) {
-        TableColumn<ProcessSnapshot, String> column = new TableColumn<>(name);
-        column.setCellValueFactory(cell -> new ReadOnlyObjectWrapper<>(text.apply(cell.getValue())));
-        column.setPrefWidth(width);
-        return column;
+    /** Clears the filter, selects only the given program, scrolls to the program, and gives the table the focus. */
+    public void select(ProcessKey program) {
+        filter.clear();
+        toReveal = program;
+        choiceChanged();
+        table.requestFocus();
     }
 
-    private <N extends Comparable<N>> void addNumberColumn(
-            String name, double width, Function<ProcessSnapshot, N> value, Function<N, String> text) {
-        TableColumn<ProcessSnapshot, N> column = new TableColumn<>(name);
-        column.setCellValueFactory(cell -> new ReadOnlyObjectWrapper<>(value.apply(cell.getValue())));
-        column.setCellFactory(shownIn -> new NumberCell<>(text));
-        column.setComparator(Comparator.naturalOrder());
-        column.getStyleClass().add("number-column");
-        column.setPrefWidth(width);
-        table.getColumns().add(column);
+    /** Sets the text of the filter. */
+    public void filter(String text) {
+        filter.setText(text);
     }
 
-    /** Shows the processes of a snapshot. */
-    public void show(ClusterSnapshot snapshot) {
-        ListSync.syncValues(processes, snapshot.processes(), ProcessSnapshot::key);
-        updateCount();
+    private void choiceChanged() {
+        choice++;
+        update.request();
     }
 
-    private void applyFilter(String text) {
-        visibleProcesses.setPredicate(new ProcessFilter(text));
-        updateCount();
-    }
-
-    private void updateCount() {
-        count.setText(Formats.count(visibleProcesses.size()) + " of " + Formats.count(processes.size()) + " shown");
-    }
-
-    /** Returns the processes that the table shows now, for tests. */
-    List<ProcessSnapshot> visibleProcesses() {
-        return List.copyOf(table.getItems());
-    }
-
-    private static final class NumberCell<N> extends TableCell<ProcessSnapshot, N> {
-        private final Function<N, String> text;
-
-        NumberCell(Function<N, String> text) {
-            this.text = text;
-            setAlignment(Pos.CENTER_RIGHT);
+    private Supplier<Result> prepare() {
+        SnapshotIndex latest = cluster;
+        int current = choice;
+        if (latest == null) {
+            return () -> new Result(ProgramListing.EMPTY, -1, false);
         }
-
-        @Override
-        protected void updateItem(@Nullable N value, boolean empty) {
-            super.updateItem(value, empty);
-            setText(empty || value == null ? null : text.apply(value));
-        }
+        ProcessFilter words = new ProcessFilter(filter.words());
+        Comparator<ProgramEntry> order = columns.order();
+        IndexedRows<ProgramEntry> previous = table.rows();
+        boolean held = current == shownChoice && table.isHeld();
+        return () -> new Result(ProgramListing.of(latest, words, order, previous, held), current, held);
     }
 
-    private static final class HomeCell extends TableCell<ProcessSnapshot, String> {
-        private final HomeBadge badge;
-        private final HBox box;
-
-        HomeCell(HomePalette palette) {
-            badge = new HomeBadge(palette);
-            box = new HBox(badge);
-            box.setAlignment(Pos.CENTER_LEFT);
+    private void showResult(Result result) {
+        if (result.choice() != choice) {
+            return;
         }
+        if (!result.held() && choice == shownChoice && table.isHeld()) {
+            update.request(); // the pointer arrived during the computation
+            return;
+        }
+        shownChoice = choice;
+        listing = result.listing();
+        table.show(listing.rows());
+        if (toReveal != null && !table.reveal(toReveal)) {
+            table.getSelectionModel().clearSelection();
+        }
+        toReveal = null;
+        placeholder.setText(
+                listing.total() == 0
+                        ? "No programs run under Fulcrum. Start one with fulcrum-run."
+                        : "No program matches the filter.");
+        showSelection();
+    }
 
-        @Override
-        protected void updateItem(@Nullable String home, boolean empty) {
-            super.updateItem(home, empty);
-            setGraphic(empty || home == null ? null : box);
-            if (!empty && home != null) {
-                badge.show(home);
-            }
+    private void showSelection() {
+        int selected = table.selectedCount();
+        count.setText(listing.summary() + (selected > 1 ? "; " + Formats.count(selected) + " selected" : ""));
+        actions.update();
+        List<ProgramEntry> first = table.selectedRows(1);
+        if (selected == 1 && !first.isEmpty() && cluster != null) {
+            diagnosis.show(cluster, first.getFirst());
+        } else {
+            diagnosis.showHint(selected);
         }
     }
 }

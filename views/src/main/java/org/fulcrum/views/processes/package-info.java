@@ -1,9 +1,9 @@
 /**
- * Screen with a table of the processes in the cluster and a field that filters the table.
+ * Screen with a table of all programs, commands for the selected programs, and a diagnosis of one program.
  *
- * <p>{@link org.fulcrum.views.processes.ProcessFilter} selects the processes to show and does not use JavaFX.
- * {@link org.fulcrum.views.processes.ProcessesView} replaces only rows that have changed. It must be used on the JavaFX
- * thread.
+ * <p>{@link org.fulcrum.views.processes.ProgramListing} filters and sorts off the JavaFX thread.
+ * {@link org.fulcrum.views.processes.SpeedDiagnosis} explains why a program is slow. Both do not use JavaFX. All other
+ * classes must be used on the JavaFX thread.
  */
 @NullMarked
 package org.fulcrum.views.processes;

@@ -27,18 +27,18 @@ final class DetachText {
                 "%s of %s not home yet: %s, %s."
                         .formatted(
                                 Formats.count(model.progress().remaining()),
-                                Formats.quantity(model.progress().total(), "process", "processes"),
+                                Formats.quantity(model.progress().total(), "program", "programs"),
                                 localProcesses(localCount, site),
                                 guests(guestCount, site));
             case DETACHED ->
-                "No local process runs at %s any more, and no guest from %s runs here.".formatted(site, site);
+                "No local program runs at %s any more, and no guest from %s runs here.".formatted(site, site);
             case ABSENT -> "No information about site %s is available now.".formatted(site);
         };
     }
 
     private static String preview(int localCount, int guestCount, String site) {
         if (localCount == 0 && guestCount == 0) {
-            return "No local process runs at %s now, and no guest from %s runs here.".formatted(site, site);
+            return "No local program runs at %s now, and no guest from %s runs here.".formatted(site, site);
         }
         if (guestCount == 0) {
             return localProcesses(localCount, site) + " will move home.";
@@ -50,7 +50,7 @@ final class DetachText {
     }
 
     private static String localProcesses(int count, String site) {
-        return Formats.quantity(count, "local process", "local processes") + " at " + site;
+        return Formats.quantity(count, "local program", "local programs") + " at " + site;
     }
 
     private static String guests(int count, String site) {
@@ -61,12 +61,12 @@ final class DetachText {
     static String note(DetachModel model, String site) {
         return switch (model.stage()) {
             case CONFIRMING ->
-                ("No process can then move between the sites until %s is attached again. The order applies to all nodes"
+                ("No program can then move between the sites until %s is attached again. The order applies to all nodes"
                                 + " of %s within seconds, also after restarts. %s does not have to agree.")
                         .formatted(site, model.localSite(), site);
             case DETACHING ->
-                "Processes can move between the sites only to return home. This continues when the pane is closed.";
-            case DETACHED -> "No process can move between the sites until %s is attached again.".formatted(site);
+                "Programs can move between the sites only to return home. This continues when the pane is closed.";
+            case DETACHED -> "No program can move between the sites until %s is attached again.".formatted(site);
             case ABSENT -> "";
         };
     }
@@ -75,7 +75,7 @@ final class DetachText {
     static String success(String site, SiteOrder order) {
         return switch (order) {
             case DETACH -> "Site " + site + " is detached.";
-            case ATTACH -> "Site " + site + " is attached again. Processes can move between the sites.";
+            case ATTACH -> "Site " + site + " is attached again. Programs can move between the sites.";
         };
     }
 

@@ -1,5 +1,11 @@
 package org.fulcrum.views.decisions;
 
+import org.fulcrum.views.ManualClock;
+import org.fulcrum.views.NodeBuilder;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.views.RecordedCommands;
+import java.util.stream.Stream;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,30 +28,25 @@ class DecisionsModelTest {
     private static final Recommendation RECOMMENDATION =
             new Recommendation(KEY, "n1", "n3", "leaves a crowded node", 12.4, 96L << 20, List.of("cost 4 here"));
 
-    private final Set<ProcessKey> movingProcesses = new HashSet<>();
-    private final List<String> orderedMoves = new ArrayList<>();
-    private final MoveCommands moves = new MoveCommands() {
-        @Override
-        public void move(ProcessKey process, Destination to) {
-            orderedMoves.add(process + " to " + to.word());
-            movingProcesses.add(process);
-        }
-
-        @Override
-        public boolean isMoving(ProcessKey process) {
-            return movingProcesses.contains(process);
-        }
-    };
-    private final DecisionsModel model = new DecisionsModel(moves);
-    private final List<Notice> notices = new ArrayList<>();
-    private final DecisionsController controller = new DecisionsController(model, moves, notices::add);
+    private final ManualClock clock = new ManualClock();
+    private final RecordedCommands commands = new RecordedCommands();
+    private final SteadyRecommendations steady = new SteadyRecommendations(clock::millis);
+    private final DecisionsModel model = new DecisionsModel(steady, commands);
+    private final DecisionsController controller = new DecisionsController(steady, commands, notice -> {});
 
     private void applySnapshot(String automation, Recommendation... recommendations) {
-        model.apply(new ClusterBuilder()
-                .processes(Samples.process("n1", 7, "n1"))
-                .policy(Samples.policy(automation, 1))
-                .recommendations(recommendations)
-                .build());
+        clock.advanceSeconds(10);
+        apply(new ClusterBuilder()
+                .nodes(Stream.of("n1", "n3")
+                        .map(name -> new NodeBuilder(name).automation(automation).build())
+                        .toArray(NodeSnapshot[]::new))
+                .processes(Samples.process("n1", 7, "n1"), Samples.process("n2", 3, "n2"), Samples.process("n10", 3, "n10"))
+                .recommendations(recommendations));
+    }
+
+    private void apply(ClusterBuilder cluster) {
+        steady.apply(cluster.index());
+        model.apply(cluster.index());
     }
 
     @Test
@@ -66,13 +67,13 @@ class DecisionsModelTest {
                 "manual",
                 new Recommendation(
                         KEY, "n1", "n3", "makes room for processes with a higher priority", -1, 0, List.of()));
-        assertEquals("no gain for the program itself", model.rows().getFirst().gain());
+        assertEquals("helps other programs", model.rows().getFirst().gain());
     }
 
     @Test
     void rowsAreInOrderOfNodeAndProcess() {
         Recommendation ten = new Recommendation(new ProcessKey("n10", 3), "n10", "n1", "x", 9, 0, List.of());
-        Recommendation two = new Recommendation(new ProcessKey("n2", 3), "n2", "n1", "x", 1, 0, List.of());
+        Recommendation two = new Recommendation(new ProcessKey("n2", 3), "n2", "n1", "x", 6, 0, List.of());
         applySnapshot("manual", ten, two, RECOMMENDATION);
         assertEquals(
                 List.of("n1:7", "n2:3", "n10:3"),
@@ -82,28 +83,35 @@ class DecisionsModelTest {
     @Test
     void applyingARecommendationTwiceMovesTheProcessOnce() {
         applySnapshot("manual", RECOMMENDATION);
-        controller.apply(model.rows().getFirst());
-        controller.apply(model.rows().getFirst());
-        assertEquals(List.of("n1:7 to n3"), orderedMoves);
+        controller.apply(model.rows().getFirst().move());
+        controller.apply(model.rows().getFirst().move());
+        assertEquals(List.of("n1:7 to n3"), commands.orders);
         assertTrue(model.rows().getFirst().moving());
     }
 
     @Test
-    void aProcessThatHasEndedIsNotMoved() {
+    void aRowShowsThatItsProgramHasMovedOrEnded() {
         applySnapshot("manual", RECOMMENDATION);
-        Row row = model.rows().getFirst();
-        model.apply(Samples.cluster());
-        controller.apply(row);
-        assertTrue(orderedMoves.isEmpty());
+        apply(new ClusterBuilder().processes(Samples.process("n1", 7, "n3")));
+        assertTrue(model.rows().getFirst().done());
+        apply(new ClusterBuilder());
+        assertEquals("the program has ended", model.rows().getFirst().outdated());
+    }
+
+    @Test
+    void reasonsUseTheWordsOfAdministrators() {
         assertEquals(
-                "xz -T2 /srv/lib.tar (n1:7) has ended; nothing was moved.",
-                notices.getFirst().text());
+                "expected speed 0.52 here, 0.97 there (1 is a reference processor); assumed error of loads 5 %",
+                ReasonText.of("marginal cost 4.2 here, 1.31 there; pace 0.52 here, 0.97 there; assumed error of loads 5 %"));
+        assertEquals(
+                "n1: 3.00 of 2 processors wanted, speed 0.90, memory 9 %",
+                ReasonText.of("n1: demand 3.00 on 2 x 0.90, memory 9 %"));
     }
 
     @Test
     void reasonsStayExpandedWhileTheNumbersChange() {
         applySnapshot("manual", RECOMMENDATION);
-        controller.toggle(model.rows().getFirst());
+        model.toggle(KEY);
         applySnapshot(
                 "manual", new Recommendation(KEY, "n1", "n3", "leaves a crowded node", 9, 1, List.of("cost 3 here")));
         assertTrue(model.rows().getFirst().expanded());
@@ -116,10 +124,8 @@ class DecisionsModelTest {
     void anEmptyListExplainsWhyItIsEmpty() {
         applySnapshot("full");
         assertTrue(model.emptyText().contains("moves automatically"), model.emptyText());
-        assertEquals("Automation is full: nodes move programs automatically.", model.automationText());
+        assertEquals("Automation is full on 2 of 2 nodes: nodes move programs automatically.", model.automationText());
         applySnapshot("manual");
-        assertTrue(model.emptyText().contains("no process would run better on another node"), model.emptyText());
-        model.apply(Samples.cluster());
-        assertEquals("Automation has never been set: each node uses its own configuration.", model.automationText());
+        assertTrue(model.emptyText().contains("no program would save 5 s or more"), model.emptyText());
     }
 }

@@ -1,5 +1,10 @@
 package org.fulcrum.views.decisions;
 
+import org.fulcrum.views.ManualClock;
+import javafx.scene.input.MouseButton;
+import org.fulcrum.views.RecordedCommands;
+import org.fulcrum.views.kit.SnapshotIndex;
+
 import static org.fulcrum.views.Windows.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,30 +40,21 @@ import org.testfx.util.WaitForAsyncUtils;
 @ExtendWith({Display.class, ApplicationExtension.class})
 class DecisionsWindowTest {
 
-    private final List<String> orderedMoves = new CopyOnWriteArrayList<>();
-    private final MoveCommands moves = new MoveCommands() {
-        @Override
-        public void move(ProcessKey process, Destination target) {
-            orderedMoves.add(process + " to " + target.word());
-        }
-
-        @Override
-        public boolean isMoving(ProcessKey process) {
-            return orderedMoves.stream().anyMatch(order -> order.startsWith(process + " "));
-        }
-    };
-    private final DecisionsModel model = new DecisionsModel(moves);
+    private final RecordedCommands commands = new RecordedCommands();
+    private final List<String> orderedMoves = commands.orders;
+    private final ManualClock clock = new ManualClock();
+    private final SteadyRecommendations steady = new SteadyRecommendations(clock::millis);
 
     @SuppressWarnings("NullAway.Init") // start() runs before every test
     private DecisionsView view;
 
     @Start
     void start(Stage stage) {
-        view = new DecisionsView(model, new DecisionsController(model, moves, new Toasts()));
+        view = new DecisionsView(steady, commands, new Toasts());
         Scene scene = new Scene(view, 1100, 420);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);
-        view.show(snapshot(recommendation("n1", 7), recommendation("n2", 9)));
+        apply(snapshot(recommendation("n1", 7), recommendation("n2", 9)));
     }
 
     @Test
@@ -66,6 +62,14 @@ class DecisionsWindowTest {
         robot.clickOn("#apply-n2-9");
         until(() -> orderedMoves.equals(List.of("n2:9 to n3")));
         until(() -> !robot.lookup("#apply-n2-9").query().isVisible());
+    }
+
+    @Test
+    void aRecommendationUnderThePointerIsAppliedAsShown(FxRobot robot) throws TimeoutException {
+        robot.moveTo("#apply-n2-9");
+        show(snapshot(new Recommendation(new ProcessKey("n2", 9), "n2", "n1", "x", 50, 1, List.of())));
+        robot.clickOn(MouseButton.PRIMARY);
+        until(() -> orderedMoves.equals(List.of("n2:9 to n3")));
     }
 
     @Test
@@ -78,6 +82,7 @@ class DecisionsWindowTest {
     @Test
     void enterAppliesNothingWhenTheSelectedRecommendationHasDisappeared(FxRobot robot) throws TimeoutException {
         focusFirstRow(robot);
+        robot.moveTo("#decisions-mode");
         show(snapshot(recommendation("n2", 9)));
         ListView<?> list = robot.lookup("#decisions-list").queryListView();
         until(() -> list.getItems().size() == 1);
@@ -97,10 +102,11 @@ class DecisionsWindowTest {
 
     @Test
     void anEmptyListExplainsWhyItIsEmpty(FxRobot robot) throws TimeoutException {
+        robot.moveTo("#decisions-mode");
         show(snapshot());
         until(() -> robot.lookup("#decisions-nothing").tryQuery().isPresent());
         assertEquals(
-                model.emptyText(),
+                "No recommendations: no program would save 5 s or more on another node.",
                 robot.lookup("#decisions-nothing").queryAs(Label.class).getText());
     }
 
@@ -127,6 +133,13 @@ class DecisionsWindowTest {
     }
 
     private void show(ClusterSnapshot snapshot) {
-        Windows.runAndWait(() -> view.show(snapshot));
+        clock.advanceSeconds(10);
+        Windows.runAndWait(() -> apply(snapshot));
+    }
+
+    private void apply(ClusterSnapshot snapshot) {
+        SnapshotIndex cluster = new SnapshotIndex(snapshot);
+        steady.apply(cluster);
+        view.show(cluster);
     }
 }

@@ -1,5 +1,8 @@
 package org.fulcrum.views.drain;
 
+import org.fulcrum.views.kit.Formats;
+import java.time.ZoneOffset;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -48,6 +51,26 @@ class DrainControllerTest {
     }
 
     @Test
+    void aDeadNodeIsNeitherAskedNorDrained() {
+        controller.apply(new ClusterBuilder().losses(Samples.death("n2")).index());
+        controller.drain("n2");
+        controller.confirm("repair");
+        assertEquals("n2 is dead, so it cannot be drained or cordoned.", DrainText.headline(model, "n2"));
+        assertTrue(operator.planRequests.isEmpty() && operator.nodeRequests.isEmpty());
+    }
+
+    @Test
+    void aDrainedNodeIsSafeToSwitchOffOnlyWhenNoProgramNeedsTheNode() {
+        NodeAvailability drained = NodeAvailability.of(NodeAvailability.State.DRAINED);
+        controller.apply(Samples.cluster(drained, Samples.process("n2", 9, "n3")));
+        controller.drain("n2");
+        assertEquals("safe to switch off: no, 1 program elsewhere needs it", model.switchOffText());
+        assertFalse(model.isSafeToSwitchOff());
+        controller.apply(Samples.cluster(drained));
+        assertTrue(model.isSafeToSwitchOff());
+    }
+
+    @Test
     void theDrainPlanIsRequestedAndShown() {
         controller.drain("n2");
         assertEquals(DrainStage.PLANNING, model.stage());
@@ -55,8 +78,7 @@ class DrainControllerTest {
         operator.planRequests.getFirst().complete(PLAN);
         assertEquals("1 program would leave n2 with at most 96.0 MiB, in about 1.5 s; 1 cannot leave.", headline());
         assertEquals(
-                "2 programs of n2 run on other nodes. Their deputies stay on n2, so the Fulcrum runtime there must keep"
-                        + " running.",
+                "2 programs of n2 run on other nodes. They still need n2 for their files and connections, and are lost if n2 is switched off.",
                 DrainText.deputies(model, "n2"));
         assertEquals(
                 List.of("xz -T2 n3", "cat stays: it is stopped by a signal"),
@@ -114,8 +136,7 @@ class DrainControllerTest {
         assertEquals(DrainStage.DRAINED, model.stage());
         assertEquals("Nothing runs on n2 any more.", headline());
         assertEquals(
-                "1 program of n2 runs on another node. Its deputy stays on n2, so the Fulcrum runtime there must keep"
-                        + " running.",
+                "1 program of n2 runs on another node. It still needs n2 for its files and connections, and is lost if n2 is switched off.",
                 DrainText.deputies(model, "n2"));
     }
 
@@ -133,7 +154,7 @@ class DrainControllerTest {
         controller.drain("n2");
         assertTrue(operator.planRequests.isEmpty(), "a draining node needs no plan");
         assertEquals(new PlanModel.Progress(2, 4), model.progress());
-        assertTrue(DrainText.stateDescription(model.availability()).endsWith("by root@n1: new memory"));
+        assertEquals("draining since 2026-01-02 03:04:05 UTC by root@n1: new memory", Formats.order(model.availability(), ZoneOffset.UTC));
         ProgramRow row = model.rows().getFirst();
         assertTrue(row.blocked());
         assertEquals("could not leave so far: it is stopped by a signal", row.state());
@@ -187,7 +208,7 @@ class DrainControllerTest {
                 NodeAvailability.Order.OPEN, operator.nodeRequests.getFirst().order());
         operator.nodeRequests.getFirst().answer().complete(NodeAvailability.OPEN);
         assertEquals(Optional.empty(), model.subject());
-        assertEquals("n2 takes processes again.", notices.getFirst().text());
+        assertEquals("n2 takes programs again.", notices.getFirst().text());
     }
 
     @Test

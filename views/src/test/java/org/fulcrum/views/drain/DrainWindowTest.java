@@ -87,7 +87,7 @@ class DrainWindowTest {
 
         show(Samples.cluster(Samples.draining(0).withState(State.DRAINED, 0, List.of())));
         until(() -> text(robot, "#drain-headline").startsWith("Nothing runs on n2 any more."));
-        assertEquals("Take processes again", text(robot, "#drain-open"));
+        assertEquals("Take programs again", text(robot, "#drain-open"));
         assertFalse(robot.lookup("#drain-progress").query().isVisible());
     }
 

@@ -1,5 +1,7 @@
 package org.fulcrum.views.policy;
 
+import org.fulcrum.views.NodeBuilder;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,7 +25,7 @@ class PolicyModelTest {
     private final PolicyController controller = new PolicyController(operator, model, Runnable::run);
 
     private void applySnapshot(PolicySnapshot policy) {
-        model.apply(new ClusterBuilder().policy(policy).build());
+        model.apply(new ClusterBuilder().policy(policy).index());
     }
 
     @Test
@@ -31,9 +33,19 @@ class PolicyModelTest {
         applySnapshot(Samples.policy("full", 0));
         assertTrue(model.lastChange().startsWith("The policy has never been changed"), model.lastChange());
         applySnapshot(Samples.policy("manual", 4));
-        assertEquals("Last changed by root@n3 at 2026-11-22 12:00:00 (version 4).", model.lastChange());
+        assertEquals("Last changed by root@n3 at 2026-11-22 12:00:00 UTC (version 4).", model.lastChange());
         assertEquals("manual", model.value(PolicyChoice.AUTOMATION));
         assertEquals("3", model.value(PolicyChoice.AGGRESSIVENESS));
+    }
+
+    @Test
+    void withoutASetAutomationTheLevelOfTheNodesIsShown() {
+        model.apply(new ClusterBuilder()
+                .nodes(new NodeBuilder("n1").automation("partial").build())
+                .policy(new PolicySnapshot("full", 5, Map.of("aggressiveness", "5"), 1, "root@n1", NOON))
+                .index());
+        assertEquals("partial", model.value(PolicyChoice.AUTOMATION));
+        assertEquals("Automation is partial on 1 of 1 node, from the configuration of each node.", model.reportedAutomation());
     }
 
     @Test

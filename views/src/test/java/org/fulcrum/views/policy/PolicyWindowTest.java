@@ -42,7 +42,7 @@ class PolicyWindowTest {
         Scene scene = new Scene(view, 1000, 560);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);
-        model.apply(new ClusterBuilder().policy(Samples.policy("full", 1)).build());
+        model.apply(new ClusterBuilder().policy(Samples.policy("full", 1)).index());
     }
 
     @Test
@@ -88,7 +88,7 @@ class PolicyWindowTest {
     @Test
     void aChangeByAnotherUserIsShownAutomatically(FxRobot robot) throws TimeoutException {
         robot.interact(() -> model.apply(
-                new ClusterBuilder().policy(Samples.policy("manual", 2)).build()));
+                new ClusterBuilder().policy(Samples.policy("manual", 2)).index()));
         until(() -> isSelected(robot, "manual"));
         assertTrue(text(robot, "#policy-author").contains("root@n3"));
     }

@@ -1,5 +1,7 @@
 package org.fulcrum.views.processes;
 
+import org.fulcrum.views.kit.ProgramEntry;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.fulcrum.views.Samples;
@@ -11,6 +13,6 @@ class ProcessFilterTest {
     @CsvSource({"'', true", "xz, true", "XZ ada, true", "n1:7, true", "away n2, true", "at home, false", "xz bob, false"
     })
     void aProcessIsShownIfItMatchesEveryFilterWord(String text, boolean shown) {
-        assertEquals(shown, new ProcessFilter(text).test(Samples.process("n1", 7, "n2")));
+        assertEquals(shown, new ProcessFilter(text).test(ProgramEntry.of(Samples.process("n1", 7, "n2"))));
     }
 }

@@ -52,9 +52,9 @@ class DetachControllerTest {
     void thePaneExplainsTheConsequencesBeforeAnOrderIsSent() {
         controller.detach("b");
         assertEquals(DetachStage.CONFIRMING, model.stage());
-        assertEquals("1 local process at b and 1 guest from b will move home.", headline());
+        assertEquals("1 local program at b and 1 guest from b will move home.", headline());
         assertEquals(
-                "No process can then move between the sites until b is attached again. The order applies to all nodes"
+                "No program can then move between the sites until b is attached again. The order applies to all nodes"
                         + " of a within seconds, also after restarts. b does not have to agree.",
                 DetachText.note(model, "b"));
         assertEquals(
@@ -69,7 +69,7 @@ class DetachControllerTest {
     void thePaneShowsThatNoProcessIsAway() {
         applySnapshot(true, 1);
         controller.detach("b");
-        assertEquals("No local process runs at b now, and no guest from b runs here.", headline());
+        assertEquals("No local program runs at b now, and no guest from b runs here.", headline());
     }
 
     @Test
@@ -89,13 +89,13 @@ class DetachControllerTest {
         controller.confirm();
         answerLatestOrder(2);
         assertEquals(DetachStage.DETACHING, model.stage());
-        assertEquals("2 of 2 processes not home yet: 1 local process at b, 1 guest from b.", headline());
+        assertEquals("2 of 2 programs not home yet: 1 local program at b, 1 guest from b.", headline());
         applySnapshot(false, 2, GUEST);
         assertEquals(new PlanModel.Progress(1, 2), model.progress());
-        assertEquals("1 of 2 processes not home yet: 0 local processes at b, 1 guest from b.", headline());
+        assertEquals("1 of 2 programs not home yet: 0 local programs at b, 1 guest from b.", headline());
         applySnapshot(false, 2);
         assertEquals(DetachStage.DETACHED, model.stage());
-        assertEquals("No local process runs at b any more, and no guest from b runs here.", headline());
+        assertEquals("No local program runs at b any more, and no guest from b runs here.", headline());
     }
 
     @Test
@@ -124,7 +124,7 @@ class DetachControllerTest {
         applySnapshot(false, 2, LOCAL_PROCESS);
         controller.detach("b");
         assertEquals(DetachStage.DETACHING, model.stage());
-        assertEquals(new PlanModel.Progress(1, 2), model.progress(), "two processes were away at the beginning");
+        assertEquals(new PlanModel.Progress(1, 2), model.progress(), "two programs were away at the beginning");
         assertEquals("waiting to move home", model.rows().getFirst().state());
         controller.apply(Samples.twoSites(Samples.site("b", false, 0, 1), 2)
                 .processes(LOCAL_PROCESS)
@@ -168,7 +168,7 @@ class DetachControllerTest {
         answerLatestOrder(3);
         assertEquals(Optional.empty(), model.subject());
         assertEquals(
-                "Site b is attached again. Processes can move between the sites.",
+                "Site b is attached again. Programs can move between the sites.",
                 notices.getFirst().text());
     }
 

@@ -70,7 +70,7 @@ class DetachWindowTest {
     @Test
     void aSiteIsDetachedByKeyboard(FxRobot robot) throws TimeoutException {
         robot.interact(() -> controller.detach("b"));
-        until(() -> text(robot, "#detach-headline").equals("1 local process at b and 1 guest from b will move home."));
+        until(() -> text(robot, "#detach-headline").equals("1 local program at b and 1 guest from b will move home."));
         until(() -> robot.lookup("#detach-confirm").query().isFocused());
         assertEquals(2, robot.lookup("#detach-processes .home-badge").queryAll().size());
         assertFalse(robot.lookup("#detach-attach").query().isVisible());
@@ -80,7 +80,7 @@ class DetachWindowTest {
         until(() -> robot.lookup("#detach-confirm").query().isDisabled());
 
         operator.siteRequests.getFirst().answer().complete(Samples.policy("full", 2));
-        until(() -> text(robot, "#detach-headline").startsWith("2 of 2 processes not home yet"));
+        until(() -> text(robot, "#detach-headline").startsWith("2 of 2 programs not home yet"));
         show(Samples.twoSites(Samples.site("b", false, 1, 0), 2)
                 .processes(GUEST)
                 .build());
@@ -88,7 +88,7 @@ class DetachWindowTest {
         assertEquals("detached, 1 left", text(robot, "#detach-view .site-badge"));
 
         show(Samples.twoSites(Samples.site("b", false, 0, 0), 2).build());
-        until(() -> text(robot, "#detach-headline").startsWith("No local process runs at b any more"));
+        until(() -> text(robot, "#detach-headline").startsWith("No local program runs at b any more"));
         assertFalse(robot.lookup("#detach-progress").query().isVisible());
         assertEquals("detached", text(robot, "#detach-view .site-badge"));
         until(() -> robot.lookup("#detach-close").query().isFocused());

@@ -1,0 +1,74 @@
+package org.fulcrum.views.events;
+
+import java.time.ZoneId;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.views.decisions.ReasonText;
+import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.RowMark;
+
+/** Texts that describe an event. */
+public final class EventText {
+    private static final int COMMAND_CHARACTERS = 80;
+
+    private EventText() {}
+
+    /** Returns the node of an event; for a move, both nodes. */
+    static String node(ClusterEvent event) {
+        if (event.to().isEmpty()) {
+            return event.node().isEmpty() ? "all" : PlainText.of(event.node());
+        }
+        return PlainText.of(
+                event.kind() == ClusterEvent.Kind.SITE ? "site " + event.to() : event.node() + " → " + event.to());
+    }
+
+    /** Returns the short command and the key of the program; empty if the event is about no program. */
+    static String program(ClusterEvent event) {
+        String key = event.process().map(process -> PlainText.of(process.toString())).orElse("");
+        return event.command().isBlank() ? key : Formats.shortCommand(event.command(), COMMAND_CHARACTERS) + "  " + key;
+    }
+
+    /** Returns the person or the node that gave the order; empty if nobody did. */
+    static String askedBy(ClusterEvent event) {
+        return PlainText.of(event.automatic() && !event.askedBy().isEmpty() ? "node " + event.askedBy() : event.askedBy());
+    }
+
+    /** Returns the reason of the order. Reasons that people have typed stay as they are. */
+    static String reason(ClusterEvent event) {
+        return event.automatic() ? ReasonText.of(event.reason()) : PlainText.of(event.reason());
+    }
+
+    /** Returns what happened, in one short line. */
+    public static String summary(ClusterEvent event) {
+        String detail = event.detail().isEmpty()
+                ? event.kind().word() + " " + node(event) + ": " + event.result().word()
+                : PlainText.of(event.detail());
+        return event.command().isBlank() ? detail : Formats.shortCommand(event.command(), 20) + ": " + detail;
+    }
+
+    /** Returns everything that is known about an event, in two lines. */
+    public static String full(ClusterEvent event, ZoneId zone) {
+        return Formats.time(event.time().toInstant(), zone) + "  " + event.kind().word() + " " + node(event) + ", "
+                + event.result().word()
+                + (event.detail().isEmpty() ? "" : ": " + PlainText.of(event.detail()))
+                + "\n"
+                + (part("Program", event.process().map(key -> key + " ").orElse("") + event.command())
+                                + part("Owner", event.user())
+                                + part("Asked by", askedBy(event))
+                                + part("Reason", reason(event)))
+                        .strip();
+    }
+
+    private static String part(String name, String value) {
+        return value.isBlank() ? "" : name + ": " + PlainText.of(value.strip()) + "    ";
+    }
+
+    /** Returns how a table marks an event. */
+    public static RowMark mark(ClusterEvent event) {
+        return switch (event.result()) {
+            case DONE -> RowMark.NONE;
+            case REFUSED, FAILED -> RowMark.WARNING;
+            case LOST -> RowMark.LOST;
+        };
+    }
+}

@@ -1,0 +1,82 @@
+package org.fulcrum.views.node;
+
+import java.time.ZoneId;
+import javafx.css.PseudoClass;
+import javafx.geometry.Pos;
+import javafx.scene.control.Button;
+import javafx.scene.control.Label;
+import javafx.scene.layout.HBox;
+import javafx.scene.layout.Priority;
+import javafx.scene.layout.VBox;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.views.kit.AvailabilityBadge;
+import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.NodeCommands;
+import org.fulcrum.views.kit.SwitchOff;
+import org.fulcrum.views.kit.SwitchOffLabel;
+
+/** Name and state of a node, with the buttons that drain, cordon and open the node. */
+final class NodeHeader extends VBox {
+    private static final PseudoClass LOSS = PseudoClass.getPseudoClass("loss");
+
+    private final Label title = Controls.label("node-title");
+    private final AvailabilityBadge badge = new AvailabilityBadge();
+    private final Label dead = Controls.label("dead-badge", "dead");
+    private final Label facts = Controls.label("caption");
+    private final Label state = Controls.label("node-state");
+    private final SwitchOffLabel switchOff = new SwitchOffLabel("node-switch-off");
+    private final Button drain = new Button();
+    private final Button cordon = new Button("Cordon…");
+    private final Button open = new Button();
+    private final ZoneId zone;
+    private String node = "";
+
+    NodeHeader(NodeCommands commands, ZoneId zone) {
+        super(6);
+        this.zone = zone;
+        title.setId("node-title");
+        state.setId("node-state");
+        state.setWrapText(true);
+        state.setMinHeight(USE_PREF_SIZE);
+        prepare(drain, "node-screen-drain", () -> commands.drain(node));
+        prepare(cordon, "node-screen-cordon", () -> commands.cordon(node));
+        prepare(open, "node-screen-open", () -> commands.acceptProcesses(node));
+        Controls.collapseWhenHidden(dead, cordon, open);
+        title.setMinWidth(USE_PREF_SIZE);
+        dead.setMinWidth(USE_PREF_SIZE);
+        HBox first = new HBox(10, title, badge, dead, facts, open, cordon, drain);
+        first.setAlignment(Pos.CENTER_LEFT);
+        facts.setPrefWidth(0);
+        facts.setMaxWidth(Double.MAX_VALUE);
+        HBox.setHgrow(facts, Priority.ALWAYS);
+        setMinHeight(USE_PREF_SIZE);
+        getChildren().addAll(first, state, switchOff);
+    }
+
+    private static void prepare(Button button, String id, Runnable action) {
+        button.setId(id);
+        button.setMinWidth(USE_PREF_SIZE);
+        button.setOnAction(event -> action.run());
+    }
+
+    void show(NodeStatus status) {
+        node = status.name();
+        NodeAvailability availability = status.availability();
+        boolean safe = SwitchOff.isSafe(status.cluster(), node);
+        title.setText(node);
+        badge.show(availability);
+        SwitchOffLabel.markBadge(badge, safe);
+        dead.setVisible(status.isDead());
+        facts.setText(status.facts());
+        state.setText(status.state(zone));
+        state.pseudoClassStateChanged(LOSS, status.cluster().loss(node).isPresent());
+        switchOff.show(SwitchOff.text(status.cluster(), node), safe);
+        drain.setText(availability.isDrainOrdered() ? "Show the drain…" : "Drain…");
+        open.setText(availability.state() == NodeAvailability.State.DRAINING ? "Stop draining" : "Take programs again");
+        cordon.setVisible(availability.isOpen());
+        open.setVisible(!availability.isOpen());
+        drain.setDisable(!status.takesOrders());
+        cordon.setDisable(!status.takesOrders());
+        open.setDisable(!status.takesOrders());
+    }
+}

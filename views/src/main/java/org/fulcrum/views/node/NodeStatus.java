@@ -1,0 +1,137 @@
+package org.fulcrum.views.node;
+
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.Freshness;
+import org.fulcrum.views.kit.LocalSite;
+import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.kit.SnapshotIndex;
+
+/**
+ * What a snapshot shows about one node.
+ *
+ * @param cluster the snapshot
+ * @param name name of the node, which may be dead or absent
+ */
+record NodeStatus(SnapshotIndex cluster, String name) {
+    boolean isDead() {
+        return cluster.isDead(name);
+    }
+
+    /** Returns the latest report; empty if the node is dead or absent. */
+    Optional<NodeSnapshot> report() {
+        return cluster.node(name).filter(node -> !isDead());
+    }
+
+    NodeAvailability availability() {
+        return report().map(NodeSnapshot::availability).orElse(NodeAvailability.OPEN);
+    }
+
+    /** Returns whether the console can drain, cordon and open the node. */
+    boolean takesOrders() {
+        return report().filter(node -> LocalSite.contains(cluster, node)).isPresent();
+    }
+
+    /** Returns the state in one word; empty for an open node with fresh reports. */
+    String word() {
+        if (isDead()) {
+            return "dead";
+        }
+        return report().map(node -> {
+                    if (Freshness.of(node.ageMillis()) == Freshness.SILENT) {
+                        return "silent";
+                    }
+                    return node.availability().isOpen() ? "" : node.availability().word();
+                })
+                .orElse("absent");
+    }
+
+    /** Returns the hardware, the site and the address in one line. */
+    String facts() {
+        return cluster.node(name)
+                .map(node -> PlainText.of(String.join(
+                        "  ·  ",
+                        Formats.processors(node.cpuCount(), node.cpuMegahertz()),
+                        Formats.speed(node.speed()),
+                        Formats.bytes(node.memoryTotalBytes()),
+                        "site " + node.site(),
+                        node.address())))
+                .orElse("");
+    }
+
+    /** Returns sentences about the node's death, its drain, and the age of its report. */
+    String state(ZoneId zone) {
+        List<String> sentences = new ArrayList<>();
+        cluster.loss(name).ifPresent(loss -> sentences.add(death(loss, zone)));
+        report().ifPresent(node -> {
+            if (Freshness.of(node.ageMillis()) != Freshness.FRESH) {
+                sentences.add("Its last report is " + Formats.age(node.ageMillis()) + " old.");
+            }
+            NodeAvailability availability = node.availability();
+            sentences.add(
+                    availability.isOpen() ? "Takes programs." : "Is " + Formats.order(availability, zone) + ".");
+            if (!availability.stuck().isEmpty()) {
+                sentences.add(Formats.quantity(availability.stuck().size(), "program") + " could not leave so far.");
+            }
+            if (!takesOrders()) {
+                sentences.add("Only site " + PlainText.of(node.site()) + " can drain or cordon it.");
+            }
+        });
+        return sentences.isEmpty() ? name + " is not in the cluster now." : String.join(" ", sentences);
+    }
+
+    private static String death(NodeLoss loss, ZoneId zone) {
+        String lost = loss.programs().isEmpty()
+                ? "No program was"
+                : Formats.quantity(loss.programs().size(), "program was", "programs were");
+        return "Died at " + Formats.time(loss.since(), zone) + (loss.back() ? " and is back. " : ". ") + lost
+                + " lost with it.";
+    }
+
+    /** Returns the lost programs, then the programs that run here, then the programs that run elsewhere. */
+    List<ProgramEntry> programs() {
+        List<ProgramEntry> programs = new ArrayList<>();
+        cluster.loss(name).stream()
+                .flatMap(loss -> loss.programs().stream())
+                .filter(lost -> cluster.snapshot()
+                        .process(lost.key())
+                        .map(cluster::isLost)
+                        .orElse(true))
+                .forEach(lost -> programs.add(ProgramEntry.of(lost, name)));
+        cluster.programsOn(name).forEach(program -> programs.add(ProgramEntry.of(program)));
+        cluster.programsAwayFrom(name).forEach(program -> programs.add(ProgramEntry.of(program)));
+        return programs;
+    }
+
+    /** Returns what a program is to this node, in a few words. */
+    String role(ProgramEntry program) {
+        if (program.running() == null) {
+            return program.state();
+        }
+        if (!program.node().equals(name)) {
+            return "on " + program.node();
+        }
+        return program.key().home().equals(name) ? "at home" : "guest";
+    }
+
+    /** Returns the numbers of programs, such as {@code 3 programs here (1 guest), 2 elsewhere}. */
+    String programSummary() {
+        if (isDead()) {
+            return Formats.quantity(programs().size(), "lost program");
+        }
+        long guests = cluster.programsOn(name).stream()
+                .filter(program -> !program.key().home().equals(name))
+                .count();
+        int elsewhere = cluster.programsAwayFrom(name).size();
+        return Formats.quantity(cluster.programsOn(name).size(), "program") + " here"
+                + (guests > 0 ? " (" + Formats.quantity(guests, "guest") + ")" : "")
+                + (elsewhere > 0 ? ", " + Formats.count(elsewhere) + " elsewhere" : "");
+    }
+}

@@ -1,0 +1,69 @@
+package org.fulcrum.views.processes;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.IndexedRows;
+import org.fulcrum.views.kit.NameOrder;
+import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.kit.SnapshotIndex;
+
+/**
+ * The filtered and sorted programs of a snapshot. Does not use JavaFX, and is built off the JavaFX thread.
+ *
+ * @param rows the programs to show
+ * @param total number of programs without the filter
+ * @param lost number of lost programs without the filter
+ * @param omitted number of programs that the reports of their nodes had no room for
+ */
+record ProgramListing(IndexedRows<ProgramEntry> rows, int total, int lost, int omitted) {
+    /** The order of the table until the user chooses a column. */
+    static final Comparator<ProgramEntry> BY_HOME = Comparator.comparing(
+                    (ProgramEntry program) -> program.key().home(), NameOrder.INSTANCE)
+            .thenComparingInt(program -> program.key().pid());
+
+    /** The listing before the first snapshot. */
+    static final ProgramListing EMPTY = new ProgramListing(new IndexedRows<>(List.of(), ProgramEntry::key), 0, 0, 0);
+
+    /**
+     * Lists the programs of a snapshot, lost programs first. Programs that are equal in {@code order} keep the order
+     * that they have in {@code previous}.
+     *
+     * @param held if true, all previous rows keep their places, and new rows come last
+     */
+    static ProgramListing of(
+            SnapshotIndex cluster,
+            Predicate<ProgramEntry> filter,
+            Comparator<ProgramEntry> order,
+            IndexedRows<ProgramEntry> previous,
+            boolean held) {
+        List<ProgramEntry> all = ProgramEntry.all(cluster);
+        List<ProgramEntry> candidates = all.stream()
+                .filter(program -> (held && previous.positionOf(program.key()) >= 0) || filter.test(program))
+                .toList();
+        List<ProgramEntry> rows = previous.inSamePlaces(candidates, ProgramEntry::ended);
+        if (!held) {
+            rows.removeIf(program -> program.running() == null && !program.lost());
+            rows.sort(Comparator.comparing((ProgramEntry program) -> !program.lost())
+                    .thenComparing(order));
+        }
+        return new ProgramListing(
+                new IndexedRows<>(rows, ProgramEntry::key),
+                all.size(),
+                (int) all.stream().filter(ProgramEntry::lost).count(),
+                cluster.nodes().stream()
+                        .filter(node -> !cluster.isDead(node.name()))
+                        .mapToInt(node -> node.omittedProcesses())
+                        .sum());
+    }
+
+    /** Returns the numbers of programs as text, such as {@code 2 of 9 programs, 1 lost}. */
+    String summary() {
+        int shown = rows.list().size();
+        return (shown < total ? Formats.count(shown) + " of " : "")
+                + Formats.quantity(total, "program")
+                + (lost > 0 ? ", " + Formats.count(lost) + " lost" : "")
+                + (omitted > 0 ? ", " + Formats.count(omitted) + " more not listed by their nodes" : "");
+    }
+}

@@ -1,0 +1,50 @@
+package org.fulcrum.views;
+
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.fulcrum.runtime.api.Destination;
+import java.util.List;
+import org.fulcrum.views.kit.NodeCommands;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.views.kit.ProgramCommands;
+
+/** Records the commands of a screen as text. A program counts as moving once its move has been ordered. */
+public final class RecordedCommands implements ProgramCommands, NodeCommands {
+    public final List<String> orders = new CopyOnWriteArrayList<>();
+    private final List<ProcessKey> moving = new CopyOnWriteArrayList<>();
+
+    @Override
+    public void move(List<ProcessKey> programs, Destination to) {
+        moving.addAll(programs);
+        programs.forEach(program -> orders.add(program + " to " + to.word()));
+    }
+
+    @Override
+    public void chooseNode(List<ProcessKey> programs) {
+        orders.add("choose " + programs);
+    }
+
+    @Override
+    public void drag(List<ProcessKey> programs) {
+        orders.add("drag " + programs);
+    }
+
+    @Override
+    public boolean isMoving(ProcessKey program) {
+        return moving.contains(program);
+    }
+
+    @Override
+    public void cordon(String node) {
+        orders.add("cordon " + node);
+    }
+
+    @Override
+    public void drain(String node) {
+        orders.add("drain " + node);
+    }
+
+    @Override
+    public void acceptProcesses(String node) {
+        orders.add("open " + node);
+    }
+}

@@ -1,0 +1,31 @@
+package org.fulcrum.views.node;
+
+import java.util.List;
+import org.fulcrum.runtime.api.NodeSample;
+import org.fulcrum.views.Samples;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class ChartSeriesTest {
+    private static NodeSample sample(int secondsAgo, double stall) {
+        return new NodeSample(Samples.TAKEN_AT.minusSeconds(secondsAgo), 4, 1, 100, 50, stall);
+    }
+
+    private static List<Integer> curveSizes(NodeSample... samples) {
+        return ChartSeries.of(List.of(samples), NodeSample::memoryStall, Samples.TAKEN_AT).curves().stream()
+                .map(List::size)
+                .toList();
+    }
+
+    @Test
+    void missingSamplesAndUnknownValuesLeaveGaps() {
+        assertEquals(List.of(3, 2), curveSizes(sample(90, 0), sample(80, 0), sample(70, 0), sample(20, 0), sample(10, 0)));
+        assertEquals(List.of(1, 1), curveSizes(sample(30, 0), sample(20, -1), sample(10, 0)));
+        assertEquals(List.of(1, 1), curveSizes(sample(3_000, 0), sample(10, 0)));
+    }
+
+    @Test
+    void samplesBeforeTheLastHourAreLeftOut() {
+        assertEquals(List.of(2), curveSizes(sample(3_610, 0), sample(3_600, 0), sample(3_590, 0)));
+    }
+}

@@ -1,0 +1,55 @@
+package org.fulcrum.views.processes;
+
+import org.fulcrum.views.ClusterBuilder;
+import java.util.Comparator;
+import java.util.stream.IntStream;
+import java.util.List;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.Samples;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class ProgramListingTest {
+    private static final Comparator<ProgramEntry> BY_NODE = Comparator.comparing(ProgramEntry::node);
+
+    private ProgramListing listing = ProgramListing.EMPTY;
+
+    private List<String> list(boolean held, ClusterBuilder cluster) {
+        listing = ProgramListing.of(cluster.index(), new ProcessFilter(""), BY_NODE, listing.rows(), held);
+        return listing.rows().list().stream()
+                .map(program -> program.key().pid() + " " + program.state())
+                .toList();
+    }
+
+    /** Returns a cluster in which the program with pid i + 1 runs on {@code nodes[i]}. */
+    private static ClusterBuilder running(String... nodes) {
+        return new ClusterBuilder()
+                .processes(IntStream.range(0, nodes.length)
+                        .mapToObj(i -> Samples.process("n1", i + 1, nodes[i]))
+                        .toArray(ProcessSnapshot[]::new));
+    }
+
+    @Test
+    void rowsThatBecomeEqualKeepTheirOrder() {
+        assertEquals(List.of("2 away", "1 away"), list(false, running("n3", "n2")));
+        assertEquals(List.of("2 away", "1 away"), list(false, running("n2", "n2")));
+    }
+
+    @Test
+    void heldRowsKeepTheirPlacesAlsoWhenTheirProgramsEnd() {
+        list(false, running("n3", "n2"));
+        assertEquals(List.of("2 ended", "1 at home"), list(true, running("n1")));
+        assertEquals(List.of("2 away", "1 away", "3 at home"), list(true, running("n2", "n3", "n1")));
+        assertEquals(List.of("1 at home"), list(false, running("n1")));
+    }
+
+    @Test
+    void lostProgramsComeFirstUntilTheLossIsDismissed() {
+        NodeLoss death = Samples.death("n3", Samples.process("n1", 2, "n3"), Samples.process("n3", 9, "n3"));
+        assertEquals(List.of("2 lost", "9 lost", "1 at home"), list(false, running("n1", "n3").losses(death)));
+        assertEquals("3 programs, 2 lost", listing.summary());
+        assertEquals(List.of("1 at home"), list(false, running("n1")));
+    }
+}
