@@ -122,8 +122,10 @@ class AccessTest {
     }
 
     private String lastEvent(String node) {
-        JsonObject event =
-                lab.json(node, "events", "--last", "1").getAsJsonArray().get(0).getAsJsonObject();
+        JsonObject event = lab.json(node, "events", "--audit", "--last", "1")
+                .getAsJsonArray()
+                .get(0)
+                .getAsJsonObject();
         return Stream.of("caller", "role", "origin", "action", "process", "owner", "result")
                 .map(field -> event.get(field).getAsString())
                 .filter(text -> !text.isEmpty())

@@ -31,7 +31,9 @@ public record ClusterSnapshot(
     /** Copies the lists, and sorts the processes. */
     public ClusterSnapshot {
         nodes = List.copyOf(nodes);
-        processes = processes.stream().sorted(Comparator.comparing(ProcessSnapshot::key)).toList();
+        processes = processes.stream()
+                .sorted(Comparator.comparing(ProcessSnapshot::key))
+                .toList();
         activities = List.copyOf(activities);
         recommendations = List.copyOf(recommendations);
         sites = List.copyOf(sites);

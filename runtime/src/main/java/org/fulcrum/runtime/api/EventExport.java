@@ -26,7 +26,9 @@ public final class EventExport {
             new Column("kind", event -> event.kind().word()),
             new Column("node", ClusterEvent::node),
             new Column("to", ClusterEvent::to),
-            new Column("process", event -> event.process().map(ProcessKey::toString).orElse("")),
+            new Column(
+                    "process",
+                    event -> event.process().map(ProcessKey::toString).orElse("")),
             new Column("command", ClusterEvent::command),
             new Column("user", ClusterEvent::user),
             new Column("askedBy", ClusterEvent::askedBy),
@@ -43,7 +45,8 @@ public final class EventExport {
      */
     public static String csv(List<ClusterEvent> events) {
         StringBuilder text = new StringBuilder(csvLine(Column::name));
-        events.forEach(event -> text.append(csvLine(column -> cell(column.value().apply(event)))));
+        events.forEach(
+                event -> text.append(csvLine(column -> cell(column.value().apply(event)))));
         return text.toString();
     }
 
@@ -66,7 +69,8 @@ public final class EventExport {
 
     private static String jsonObject(ClusterEvent event) {
         return COLUMNS.stream()
-                .map(column -> '"' + column.name() + "\":" + jsonValue(column.value().apply(event)))
+                .map(column ->
+                        '"' + column.name() + "\":" + jsonValue(column.value().apply(event)))
                 .collect(Collectors.joining(",", "  {", "}"));
     }
 

@@ -8,8 +8,15 @@ import java.util.Optional;
  * @param allowsCpuMismatch whether the target's processor may lack instructions that the program possibly uses. If the
  *     program executes such an instruction there, SIGILL kills the program.
  * @param motive why a node orders the move automatically; empty when a person orders the move
+ * @param askedBy person or node that gave the order. The home node sets this value; empty for its own orders
  */
-public record MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive) {
+public record MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive, String askedBy) {
+
+    /** Creates an order that has not reached the home node yet. */
+    public MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive) {
+        this(allowsCpuMismatch, motive, "");
+    }
+
     /** The order of a person, without options: every blocker prevents the move. */
     public static final MoveOrder PLAIN = new MoveOrder(false, Optional.empty());
 
@@ -38,6 +45,11 @@ public record MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive) {
 
     /** Returns a copy of this order that allows a target without some instructions that the program possibly uses. */
     public MoveOrder withCpuMismatchAllowed() {
-        return new MoveOrder(true, motive);
+        return new MoveOrder(true, motive, askedBy);
+    }
+
+    /** Returns a copy of this order with the person or node that gave it. */
+    public MoveOrder withAskedBy(String asker) {
+        return new MoveOrder(allowsCpuMismatch, motive, asker);
     }
 }

@@ -23,7 +23,7 @@ public record NodeAvailability(
     /** Max length of {@link #reason}, characters. */
     public static final int MAX_REASON_CHARS = 200;
 
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss xxx");
 
     /** The states of a node. */
     public enum State {
@@ -76,7 +76,7 @@ public record NodeAvailability(
         return new NodeAvailability(newState, reason, orderedBy, since, newRemaining, newStuck);
     }
 
-    /** Returns a text for people, such as {@code draining since 2026-11-22 12:00:00 by root@n1: new memory}. */
+    /** Returns a text for people, such as {@code draining since 2026-11-22 12:00:00 +01:00 by root@n1: new memory}. */
     public String describe() {
         if (isOpen()) {
             return "open";

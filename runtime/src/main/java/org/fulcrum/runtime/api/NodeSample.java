@@ -13,4 +13,9 @@ import java.time.Instant;
  * @param memoryStall part of the time in which a task waited for memory, 0 to 1; negative when unknown
  */
 public record NodeSample(
-        Instant time, double cpuCount, double demand, long memoryTotalBytes, long memoryUsedBytes, double memoryStall) {}
+        Instant time,
+        double cpuCount,
+        double demand,
+        long memoryTotalBytes,
+        long memoryUsedBytes,
+        double memoryStall) {}

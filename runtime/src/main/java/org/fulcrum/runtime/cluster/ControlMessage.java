@@ -167,6 +167,33 @@ public sealed interface ControlMessage {
     /** Answer to {@link MailQuestion}: where the mailbox is. */
     record MailAnswer(long id, MailboxLocation location) implements Answer {}
 
+    /** The level of automation that a node applies. Follows each report, whose layout release 1b1cbce must know. */
+    record AutomationNews(String name, long incarnation, String level) implements ControlMessage {}
+
+    /** Events and losses that one node sends to another node of its site, as packed JSON. */
+    record ArchiveNews(String packed) implements ControlMessage {}
+
+    /**
+     * Asks a node for a part of its archive.
+     *
+     * @param timeMillis start of the events, or time of the snapshot, in milliseconds since 1970
+     * @param node the node whose samples are wanted; else empty
+     * @param transfer 0 for the first page; for further pages, the number from the first answer
+     * @param offset number of characters that have already arrived
+     */
+    record ArchiveQuestion(long id, ArchiveRequests.Part part, long timeMillis, String node, long transfer, int offset)
+            implements Question {}
+
+    /** Orders the removal of a node's death from all snapshots. Any node of the site can be the receiver. */
+    record DismissQuestion(long id, String node) implements Question {}
+
+    /**
+     * Answer to {@link ArchiveQuestion} and {@link DismissQuestion}: one page of packed JSON.
+     *
+     * @param transfer number with which the next page is requested; 0 on the last page
+     */
+    record ArchiveAnswer(long id, long transfer, String page) implements Answer {}
+
     /** Answer to a question that failed or was not allowed: code and text of an OperatorException. */
     record ErrorAnswer(long id, String code, String text) implements Answer {
         static ErrorAnswer of(long id, OperatorException refused) {

@@ -33,6 +33,7 @@ public final class ControlPlane implements AutoCloseable {
     private final GossipListener listener;
     private final RateLimit duplicateNameLogLimit = new RateLimit(1, 60_000);
     private final RateLimit reportRequestLimit = new RateLimit(MAX_REPORT_REQUESTS_PER_SECOND, 1_000);
+    private final WireCodec codec = new WireCodec();
     private final NodeRequests requests;
     private final MemberDirectory directory;
     private final NewsFilter newsFilter;
@@ -128,6 +129,18 @@ public final class ControlPlane implements AutoCloseable {
                     listener.policyReceived(policy).ifPresent(newer -> send(List.of(from), newer));
                 }
             }
+            case ControlMessage.AutomationNews news -> {
+                if (directory.isLocalNode(from)
+                        || (!ConsoleAddress.matches(from)
+                                && directory.address(news.name()).equals(Optional.of(from)))) {
+                    listener.automationReceived(news);
+                }
+            }
+            case ControlMessage.ArchiveNews news -> {
+                if (directory.isLocalNode(from)) {
+                    listener.archiveNewsReceived(news);
+                }
+            }
             default -> requests.legacy().ifPresent(legacy -> legacy.receive(from, message));
         }
     }
@@ -204,6 +217,15 @@ public final class ControlPlane implements AutoCloseable {
                             message instanceof NodeReport report
                                     ? report.withCommands(ProcessCommand::withoutArguments)
                                     : message);
+            if (message instanceof NodeReport report && !report.observer()) {
+                group.join()
+                        .sendTo(
+                                members.stream()
+                                        .filter(member -> !NodeAddress.isLegacy(member))
+                                        .toList(),
+                                new ControlMessage.AutomationNews(
+                                        self, report.incarnation(), listener.ownAutomation()));
+            }
         } catch (WireException notSent) {
             LOG.warn(
                     LogEvent.NETWORK_ERROR,
@@ -282,6 +304,30 @@ public final class ControlPlane implements AutoCloseable {
         List<Address> receivers =
                 directory.addresses(nodes).stream().filter(directory::canReach).toList();
         send(receivers, new ControlMessage.ReportRequest());
+    }
+
+    /** Sends events and losses reliably to nodes of the local site. Consoles never receive them. */
+    public void sendArchiveNews(Collection<String> nodes, ControlMessage.ArchiveNews news) {
+        try {
+            byte[] bytes = codec.encode(news);
+            for (Address node : directory.addresses(nodes)) {
+                if (directory.isLocalNode(node)) {
+                    group.join().sendReliably(node, bytes);
+                }
+            }
+        } catch (WireException notSent) {
+            LOG.warn(LogEvent.NETWORK_ERROR, "{} could not send events to other nodes: {}", self, notSent.getMessage());
+        }
+    }
+
+    /** Returns whether a member is in the group's view. This member always is. */
+    public boolean isInView(String member) {
+        return member.equals(self) || directory.isInView(member);
+    }
+
+    /** Returns whether a member runs release 1b1cbce. */
+    public boolean isLegacy(String member) {
+        return directory.address(member).filter(NodeAddress::isLegacy).isPresent();
     }
 
     /** Returns the sender of requests to nodes. */

@@ -29,6 +29,15 @@ public interface GossipListener {
      */
     Optional<ControlMessage.VersionedPolicy> policyReceived(ControlMessage.VersionedPolicy received);
 
+    /** Receives the level of automation that a node applies. */
+    void automationReceived(ControlMessage.AutomationNews news);
+
+    /** Receives events and losses from a node of the local site. */
+    void archiveNewsReceived(ControlMessage.ArchiveNews news);
+
+    /** Returns the level of automation that this member applies. */
+    String ownAutomation();
+
     /** Returns this member's current report; empty before the first report exists. */
     Optional<NodeReport> ownReport();
 }

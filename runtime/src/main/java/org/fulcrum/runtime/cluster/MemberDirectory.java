@@ -75,6 +75,11 @@ final class MemberDirectory {
                 .collect(Collectors.toUnmodifiableMap(MemberDirectory::withoutSite, member -> member));
     }
 
+    /** Returns whether a member is in the group's current view. */
+    boolean isInView(String name) {
+        return address(name).orElse(null) instanceof UUID member && view.containsKey(withoutSite(member));
+    }
+
     private static UUID withoutSite(UUID member) {
         return new UUID(member.getMostSignificantBits(), member.getLeastSignificantBits());
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
@@ -71,9 +72,10 @@ public final class NodeRequests implements Peers, AutoCloseable {
     }
 
     /** Lets this node answer its own requests from now on. Returns the server for the requests of other members. */
-    public RequestServer answerWith(PeerRequestHandler handler, PolicyOrders policy, int clusterPort) {
+    public RequestServer answerWith(
+            PeerRequestHandler handler, PolicyOrders policy, ArchiveRequests archive, int clusterPort) {
         RequestDispatcher own =
-                new RequestDispatcher(credentials, handler, policy, access, this, directory, clusterPort);
+                new RequestDispatcher(credentials, handler, policy, archive, access, this, directory, clusterPort);
         dispatcher = own;
         return new RequestServer(credentials, directory, own);
     }
@@ -179,6 +181,12 @@ public final class NodeRequests implements Peers, AutoCloseable {
                 new ControlMessage.CommandsQuestion(nextId()),
                 ControlMessage.CommandsAnswer.class,
                 ControlMessage.CommandsAnswer::commands);
+    }
+
+    /** Asks a node for one page of its archive. {@code question} receives the number of the question. */
+    public CompletableFuture<ControlMessage.ArchiveAnswer> askArchive(
+            String node, LongFunction<ControlMessage.Question> question, Caller caller) {
+        return ask(node, caller, question.apply(nextId()), ControlMessage.ArchiveAnswer.class, answer -> answer);
     }
 
     /** Asks a node to become the home node of a new job. */

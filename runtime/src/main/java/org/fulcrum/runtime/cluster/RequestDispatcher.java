@@ -26,6 +26,7 @@ final class RequestDispatcher {
     private final Credentials credentials;
     private final PeerRequestHandler handler;
     private final PolicyOrders policy;
+    private final ArchiveRequests archive;
     private final AccessControl access;
     private final Peers peers;
     private final MemberDirectory directory;
@@ -37,6 +38,7 @@ final class RequestDispatcher {
             Credentials credentials,
             PeerRequestHandler handler,
             PolicyOrders policy,
+            ArchiveRequests archive,
             AccessControl access,
             Peers peers,
             MemberDirectory directory,
@@ -44,6 +46,7 @@ final class RequestDispatcher {
         this.credentials = credentials;
         this.handler = handler;
         this.policy = policy;
+        this.archive = archive;
         this.access = access;
         this.peers = peers;
         this.directory = directory;
@@ -98,7 +101,7 @@ final class RequestDispatcher {
                                 ? new ControlMessage.MoveEnded(id, result)
                                 : new ControlMessage.ErrorAnswer(id, "internal", failed.toString())));
             } else {
-                finish.accept(carryOut(peer, address, request.question(), request.caller()));
+                finish.accept(carryOutAndRecord(peer, address, request));
             }
         } catch (OperatorException refused) {
             finish.accept(ControlMessage.ErrorAnswer.of(id, refused));
@@ -106,6 +109,17 @@ final class RequestDispatcher {
             LOG.error(LogEvent.INTERNAL_ERROR, "could not answer {}", request, failed);
             finish.accept(new ControlMessage.ErrorAnswer(id, "internal", failed.toString()));
         }
+    }
+
+    private ControlMessage.Answer carryOutAndRecord(Identity peer, String address, Request request) {
+        ControlMessage.Answer answer;
+        try {
+            answer = carryOut(peer, address, request.question(), request.caller());
+        } catch (OperatorException refused) {
+            answer = ControlMessage.ErrorAnswer.of(request.question().id(), refused);
+        }
+        archive.requestEnded(request, answer);
+        return answer;
     }
 
     private ControlMessage.Answer carryOut(
@@ -137,6 +151,8 @@ final class RequestDispatcher {
                 new ControlMessage.FilesAnswer(id, handler.compareFiles(q.user(), q.files()));
             case ControlMessage.MailQuestion q -> new ControlMessage.MailAnswer(id, findMailbox(peer, q.query()));
 
+            case ControlMessage.ArchiveQuestion q -> archive.read(q, caller);
+            case ControlMessage.DismissQuestion q -> archive.dismiss(q, caller);
             case ControlMessage.MoveQuestion q -> throw new IllegalArgumentException("a move has two answers");
         };
     }

@@ -59,6 +59,11 @@ final class WireTable {
         kryo.register(ControlMessage.CommandsAnswer.class, AccessLayouts.commandsAnswer(), 41);
         kryo.register(ControlMessage.CheckupQuestion.class, CheckupLayouts.question(), 42);
         kryo.register(ControlMessage.CheckupAnswer.class, CheckupLayouts.answer(), 43);
+        kryo.register(ControlMessage.AutomationNews.class, ArchiveLayouts.automation(), 44);
+        kryo.register(ControlMessage.ArchiveNews.class, ArchiveLayouts.news(), 45);
+        kryo.register(ControlMessage.ArchiveQuestion.class, ArchiveLayouts.question(), 46);
+        kryo.register(ControlMessage.DismissQuestion.class, ArchiveLayouts.dismissQuestion(), 47);
+        kryo.register(ControlMessage.ArchiveAnswer.class, ArchiveLayouts.answer(), 48);
         return kryo;
     }
 

@@ -66,6 +66,14 @@ public interface Engine {
     record GuestProcess(ProcessKey key, int localPid, CallTotals calls) {}
 
     /**
+     * A move that has ended.
+     *
+     * @param process the process after the move
+     * @param homecoming whether the program needed its home node, or one of its two nodes stopped
+     */
+    record EndedMove(Activity activity, MoveOrder order, HomeProcess process, boolean homecoming) {}
+
+    /**
      * Starts to manage a process of this node, after checking that the process exists and may be managed.
      *
      * @param callerUid user id of the caller; a caller other than root may register only its own processes
@@ -186,6 +194,9 @@ public interface Engine {
      * Sets the listener that receives the {@link MoveCause} and the result of each move. The listener must not block.
      */
     void onMoveEnd(BiConsumer<String, MoveResult> listener);
+
+    /** Sets the listener that receives the details of each move that has ended. The listener must not block. */
+    void onEndedMove(Consumer<EndedMove> listener);
 
     /** Returns the number of system calls that all deputies have executed since the start of this runtime. */
     long forwardedCalls();

@@ -25,6 +25,7 @@ import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
 import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.linux.FileHashes;
+import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.linux.KernelFeatures;
 import org.fulcrum.runtime.linux.NativePrograms;
 import org.fulcrum.runtime.linux.UserFiles;
@@ -68,6 +69,7 @@ public final class LiveEngine implements Engine {
     private volatile Consumer<Engine> changeListener = e -> {};
     private volatile Consumer<ProcessKey> descendantListener = key -> {};
     private volatile BiConsumer<String, MoveResult> moveListener = (cause, result) -> {};
+    private volatile Consumer<EndedMove> endedMoveListener = move -> {};
 
     private LiveEngine(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
             throws IOException {
@@ -248,6 +250,8 @@ public final class LiveEngine implements Engine {
                     node,
                     outcome.describe());
             moveListener.accept(cause, outcome);
+            endedMoveListener.accept(
+                    new EndedMove(progress.snapshot(), order, moving.snapshot(), cause.equals(MoveCause.HOMECOMING)));
             result.complete(outcome);
         });
         return result;
@@ -356,6 +360,11 @@ public final class LiveEngine implements Engine {
     @Override
     public void onMoveEnd(BiConsumer<String, MoveResult> newListener) {
         moveListener = newListener;
+    }
+
+    @Override
+    public void onEndedMove(Consumer<EndedMove> newListener) {
+        endedMoveListener = newListener;
     }
 
     @Override

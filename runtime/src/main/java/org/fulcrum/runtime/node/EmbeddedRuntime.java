@@ -5,33 +5,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.ConnectionSettings;
 import org.fulcrum.runtime.api.Connector;
 import org.fulcrum.runtime.api.ConsoleKey;
-import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.MoveOrder;
-import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.PolicySnapshot;
-import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.runtime.api.SiteOrder;
-import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.AccessControl;
 import org.fulcrum.runtime.cluster.GroupSettings;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.node.archive.PolledLosses;
 import org.fulcrum.runtime.node.config.OwnAddress;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.ObserverReport;
+import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.ssh.SshConnection;
 import org.fulcrum.runtime.platform.DefaultPaths;
@@ -121,11 +109,11 @@ public final class EmbeddedRuntime implements Connector {
                     "none of the seeds answered within " + SEED_TIMEOUT_MILLIS / 1000 + " s: " + group.seeds()
                             + "; is `fulcrum node` running there, and does it accept the key of this console?");
         }
-        ClusterOperator.MemberParts member =
-                new ClusterOperator.MemberParts(group.name(), membership, Optional.empty());
+        ClusterOperator.MemberParts member = new ClusterOperator.MemberParts(
+                group.name(), membership, Optional.empty(), new PolledLosses(membership));
         // Nodes take name and role from the certificate. They use this claim only with security=off.
         Caller user = new Caller(group.credentials().self().name(), Role.ADMIN, group.name(), DefaultPaths.uid());
-        return new OpenConnection(new ClusterOperator(user, report -> report, member), membership);
+        return new OpenConnection(new Visibility(user, true), member);
     }
 
     /** The timeout begins here, because a busy machine needs several seconds to start the console's own member. */
@@ -155,56 +143,14 @@ public final class EmbeddedRuntime implements Connector {
         return seeds;
     }
 
-    /** An open connection. */
-    private record OpenConnection(ClusterOperator operator, Membership membership) implements Connection {
-        @Override
-        public ClusterSnapshot snapshot() {
-            return operator.snapshot();
-        }
+    /** An operator that leaves the cluster when it is closed. */
+    private static final class OpenConnection extends ClusterOperator implements Connection {
 
-        @Override
-        public Subscription subscribe(Consumer<ClusterSnapshot> listener) {
-            return operator.subscribe(listener);
-        }
+        private final Membership membership;
 
-        @Override
-        public CompletableFuture<Verdict> explain(ProcessKey process, Destination to) {
-            return operator.explain(process, to);
-        }
-
-        @Override
-        public CompletableFuture<MoveResult> move(ProcessKey process, Destination to, MoveOrder order) {
-            return operator.move(process, to, order);
-        }
-
-        @Override
-        public CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
-            return operator.changeTerms(process, change);
-        }
-
-        @Override
-        public CompletableFuture<ProcessKey> adopt(int pid) {
-            return operator.adopt(pid);
-        }
-
-        @Override
-        public CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason) {
-            return operator.orderNode(node, order, reason);
-        }
-
-        @Override
-        public CompletableFuture<DrainPlan> drainPlan(String node) {
-            return operator.drainPlan(node);
-        }
-
-        @Override
-        public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes) {
-            return operator.changePolicy(changes);
-        }
-
-        @Override
-        public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order) {
-            return operator.orderSite(site, order);
+        OpenConnection(Visibility view, ClusterOperator.MemberParts member) {
+            super(view, member);
+            membership = member.membership();
         }
 
         @Override

@@ -17,6 +17,8 @@ import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.access.AuditLog;
 import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.access.SystemAccounts;
+import org.fulcrum.runtime.node.archive.NodeArchive;
+import org.fulcrum.runtime.node.archive.PolledLosses;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.membership.ClusterState;
@@ -94,7 +96,8 @@ public final class Node implements AutoCloseable {
             RequestServer requestServer,
             NodeDrain nodeDrain,
             CpuSpeedMonitor speedMonitor,
-            Optional<DecisionLog> decisionLog) {}
+            Optional<DecisionLog> decisionLog,
+            NodeArchive archive) {}
 
     private Node(LiveConfig liveConfig, Membership membership, NodeAccess access, Optional<EngineParts> working)
             throws IOException {
@@ -105,7 +108,11 @@ public final class Node implements AutoCloseable {
         this.server = LocalServer.open(
                 config.socketPath(),
                 new LocalVerbs(
-                        new ClusterOperator.MemberParts(config.name(), membership, working.map(EngineParts::shared)),
+                        new ClusterOperator.MemberParts(
+                                config.name(),
+                                membership,
+                                working.map(EngineParts::shared),
+                                working.map(w -> w.archive().losses()).orElseGet(() -> new PolledLosses(membership))),
                         access,
                         liveConfig));
     }
@@ -216,8 +223,10 @@ public final class Node implements AutoCloseable {
                     nodeDrain,
                     new DrainPreview(inputs, engine, moves),
                     new JobAdmission(config.name(), jobRules, opened.jobTickets()));
-            RequestServer requestServer =
-                    requests.answerWith(homeRequests, new PolicyCommands(membership), config.clusterPort());
+            NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation);
+            engine.onEndedMove(archive::moveEnded);
+            RequestServer requestServer = requests.answerWith(
+                    homeRequests, new PolicyCommands(membership), archive.server(), config.clusterPort());
             engine.setGuestCheck(steering::refusal);
             engine.onChange(changed -> membership.reportUrgently());
             engine.onNewDescendant(placement::descendantManaged);
@@ -240,7 +249,9 @@ public final class Node implements AutoCloseable {
                         fileSurvey.update(report);
                         scriptWatch.update(report);
                         steering.runRound(report);
+                        archive.ownReportChanged(report);
                     });
+            archive.start();
             nodeDrain.start();
             placement.start();
             FramedRequests.serve(opened.streamPort(), requestServer::serve);
@@ -251,7 +262,7 @@ public final class Node implements AutoCloseable {
                     liveConfig,
                     membership,
                     access,
-                    Optional.of(new EngineParts(shared, requestServer, nodeDrain, speedMonitor, decisionLog)));
+                    Optional.of(new EngineParts(shared, requestServer, nodeDrain, speedMonitor, decisionLog, archive)));
         } catch (IOException | RuntimeException failed) {
             decisionLog.ifPresent(DecisionLog::close);
             speedMonitor.close();
@@ -337,6 +348,7 @@ public final class Node implements AutoCloseable {
         working.ifPresent(w -> w.shared().engine().stop(ownStayForRestart.orElse(rules.ownStayAway())));
         working.ifPresent(w -> w.requestServer().close());
         closeMetrics.run();
+        working.ifPresent(w -> w.archive().close());
         membership.close();
         working.flatMap(EngineParts::decisionLog).ifPresent(DecisionLog::close);
         LOG.info(LogEvent.NODE_STOPPED, "node {} has stopped", config.name());

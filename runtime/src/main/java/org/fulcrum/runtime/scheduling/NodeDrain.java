@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeAvailability.Order;
@@ -250,7 +251,9 @@ public final class NodeDrain implements AutoCloseable {
     private void startMove(Decision step) {
         ProcessKey key = NodeViews.processKey(step.process());
         Attempt attempt = newAttempt(key);
-        String why = step.cause().phrase();
+        String why = stopping
+                ? step.cause().phrase()
+                : Activity.reasonWithPerson(step.cause().phrase(), availability.orderedBy());
         LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}; {}", key, step.to(), why, step.reasons());
         ProcessView process = NodeViews.processView(key, inputs.site(), 0, step.bytes(), 1, false);
         CompletableFuture<?> unusedEnd = sender.send(process, step.to(), new MoveOrder.Motive(why, 0, 1))

@@ -1,12 +1,14 @@
 package org.fulcrum.runtime.api;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,22 +33,23 @@ class EventExportTest {
 
     @Test
     void csvHasHeaderZoneAndQuotes() {
-        assertThat(EventExport.csv(moveOf("echo \"a\",b\nc")))
-                .isEqualTo("time,kind,node,to,process,command,user,askedBy,automatic,reason,result,detail\r\n"
+        assertEquals(
+                "time,kind,node,to,process,command,user,askedBy,automatic,reason,result,detail\r\n"
                         + "2026-03-01T12:00:00.000+01:00,move,n1,n2,n1:7,\"echo \"\"a\"\",b\\nc\",ann,root@n1,false,,"
-                        + "done,moved\r\n");
+                        + "done,moved\r\n",
+                EventExport.csv(moveOf("echo \"a\",b\nc")));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"=1+1", "+1", "-bash", "@SUM(A1)", "  =1"})
     void formulaStaysText(String command) {
-        assertThat(EventExport.csv(moveOf(command))).contains(",n1:7,'" + command + ",ann,");
+        assertTrue(EventExport.csv(moveOf(command)).contains(",n1:7,'" + command + ",ann,"));
     }
 
     @Test
     void formulaAfterTabOrReturnStaysText() {
-        assertThat(EventExport.csv(moveOf("\t=1"))).contains(",\\u0009=1,");
-        assertThat(EventExport.csv(moveOf("\r=1"))).contains(",\\u000d=1,");
+        assertTrue(EventExport.csv(moveOf("\t=1")).contains(",\\u0009=1,"));
+        assertTrue(EventExport.csv(moveOf("\r=1")).contains(",\\u000d=1,"));
     }
 
     @Test
@@ -55,9 +58,11 @@ class EventExportTest {
         String json = EventExport.json(moveOf(command));
 
         JsonObject event = JsonParser.parseString(json).getAsJsonArray().get(0).getAsJsonObject();
-        assertThat(event.get("command").getAsString()).isEqualTo(command);
-        assertThat(event.getAsJsonPrimitive("automatic").isBoolean()).isTrue();
-        assertThat(json).doesNotContain("\u001b", "<", "\u202e");
-        assertThat(EventExport.json(List.of())).isEqualTo("[]\n");
+        assertEquals(command, event.get("command").getAsString());
+        assertTrue(event.getAsJsonPrimitive("automatic").isBoolean());
+        assertEquals(
+                List.of(),
+                Stream.of("\u001b", "<", "\u202e").filter(json::contains).toList());
+        assertEquals("[]\n", EventExport.json(List.of()));
     }
 }

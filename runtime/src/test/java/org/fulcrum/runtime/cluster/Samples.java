@@ -46,6 +46,13 @@ final class Samples {
         Map<String, ControlMessage> all = new LinkedHashMap<>();
         all.put("NodeReport", report());
         all.put("Farewell", new ControlMessage.Farewell("n1", 1_700_000_000_000L));
+        all.put("AutomationNews", new ControlMessage.AutomationNews("n1", 46, "partial"));
+        all.put("ArchiveNews", new ControlMessage.ArchiveNews("H4sI"));
+        all.put(
+                "ArchiveQuestion",
+                new ControlMessage.ArchiveQuestion(47, ArchiveRequests.Part.NODE_SAMPLES, 5, "n2", 6, 7));
+        all.put("DismissQuestion", new ControlMessage.DismissQuestion(48, "n2"));
+        all.put("ArchiveAnswer", new ControlMessage.ArchiveAnswer(49, 8, "H4sI"));
         all.put("ReportWish", new ControlMessage.ReportRequest());
         all.put("ExplainQuestion", new ControlMessage.ExplainQuestion(7, 4711, Optional.of("best")));
         all.put(

@@ -54,7 +54,7 @@ class WireCodecTest {
     void everyMessageHasAGoldenSample() {
         long kinds =
                 Samples.all().values().stream().map(Object::getClass).distinct().count();
-        assertEquals(34, kinds);
+        assertEquals(39, kinds);
     }
 
     @Test

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
@@ -256,6 +257,9 @@ public final class ScriptedEngine implements Engine {
 
     @Override
     public void onMoveEnd(BiConsumer<String, MoveResult> listener) {}
+
+    @Override
+    public void onEndedMove(Consumer<EndedMove> listener) {}
 
     @Override
     public long forwardedCalls() {

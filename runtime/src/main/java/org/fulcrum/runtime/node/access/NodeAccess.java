@@ -2,16 +2,15 @@ package org.fulcrum.runtime.node.access;
 
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.AccessControl;
 import org.fulcrum.runtime.cluster.ControlMessage;
 import org.fulcrum.runtime.cluster.HomeReport;
-import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.cluster.Request;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.node.membership.ClusterState;
+import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.People;
@@ -75,11 +74,9 @@ public record NodeAccess(People people, AuditLog log, ClusterState clusterState)
         return error;
     }
 
-    /** Returns the function that hides from a report what a local user may not see. */
-    public UnaryOperator<NodeReport> viewOf(Caller caller) {
-        return people.isViewer(caller.uid())
-                ? report -> report.withCommands(command -> command.visibleTo(caller))
-                : report -> report.onlyOf(caller.uid());
+    /** Returns what a local user may see. */
+    public Visibility viewOf(Caller caller) {
+        return new Visibility(caller, people.isViewer(caller.uid()));
     }
 
     private static AuditLog.Outcome failure(String code, String text) {

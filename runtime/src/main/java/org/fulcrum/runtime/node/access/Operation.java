@@ -48,6 +48,8 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                 on(Action.KEY, node, (q.forbidden() ? "forbid " : "allow ") + q.name());
             case ControlMessage.KeysQuestion q -> on(Action.VIEW, node, "keys");
             case ControlMessage.CommandsQuestion q -> on(Action.VIEW, node, "command lines");
+            case ControlMessage.ArchiveQuestion q -> on(Action.VIEW, node, "archive");
+            case ControlMessage.DismissQuestion q -> on(Action.DISMISS, node, q.node());
             case ControlMessage.JobQuestion q ->
                 on(Action.RUN, node, "as user " + q.owner().uid());
             case ControlMessage.ReserveQuestion q ->

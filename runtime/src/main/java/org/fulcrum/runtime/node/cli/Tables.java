@@ -81,6 +81,11 @@ final class Tables {
     }
 
     static List<String> processes(JsonArray processes) {
+        return processes(processes, Integer.MAX_VALUE);
+    }
+
+    /** Formats processes for a terminal of a width. Leaves out other columns rather than the command. */
+    static List<String> processes(JsonArray processes, int width) {
         Table table = new Table(
                 "HOME",
                 ">PID",
@@ -112,7 +117,8 @@ final class Tables {
                     lastMove(p.get("lastMove")),
                     PlainText.shortened(text(p, "command"), 60));
         }
-        return table.lines();
+        return table.lines(
+                width, List.of("LAST MOVE", "FORWARDED", "THREADS", "MOVES", "CLASS", "RESIDENCY", "RESIDENT", "USER"));
     }
 
     static List<String> lanes(JsonArray lanes) {

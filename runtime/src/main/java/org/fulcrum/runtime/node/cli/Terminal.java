@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 
@@ -60,13 +61,14 @@ final class Terminal implements Closeable {
     }
 
     /** Draws the lines from the top of the screen. Lines and text that do not fit on the screen are cut. */
-    void draw(List<String> lines) {
+    void draw(IntFunction<List<String>> linesForWidth) {
         String[] size = stty("size").split(" ", -1);
         boolean known = size.length == 2 && size[0].matches("[1-9][0-9]*") && size[1].matches("[1-9][0-9]*");
         int rows = known ? Integer.parseInt(size[0]) : DEFAULT_ROWS;
         int columns = known ? Integer.parseInt(size[1]) : DEFAULT_COLUMNS;
         StringBuilder picture = new StringBuilder("\033[H");
-        fit(lines, rows - 1, columns).forEach(line -> picture.append(line).append("\033[K\r\n"));
+        fit(linesForWidth.apply(columns), rows - 1, columns)
+                .forEach(line -> picture.append(line).append("\033[K\r\n"));
         screen.print(picture.append("\033[J"));
         screen.flush();
     }

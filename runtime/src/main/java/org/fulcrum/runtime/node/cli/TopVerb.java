@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         description = "Shows nodes, processes and moves, and updates them every second; q quits.",
         footer = {
             "",
-            "The columns are those of `fulcrum nodes` and `fulcrum ps`.",
+            "The columns are those of `fulcrum nodes` and `fulcrum ps`. A narrow terminal shows fewer of them.",
             "",
             "Examples:",
             "  fulcrum top",
@@ -42,7 +42,7 @@ final class TopVerb extends Verb {
                 if (!isOk(answer)) {
                     return printRefusal(answer);
                 }
-                terminal.draw(lines(answer.getAsJsonObject("snapshot")));
+                terminal.draw(columns -> lines(answer.getAsJsonObject("snapshot"), columns));
             } while (!terminal.awaitKey('q', PERIOD_MILLIS));
             return ExitStatus.DONE;
         }
@@ -57,13 +57,14 @@ final class TopVerb extends Verb {
         if (json()) {
             print(snapshot);
         } else {
-            Terminal.fit(lines(snapshot), PLAIN_ROWS, PLAIN_COLUMNS).forEach(out()::println);
+            Terminal.fit(lines(snapshot, PLAIN_COLUMNS), PLAIN_ROWS, PLAIN_COLUMNS)
+                    .forEach(out()::println);
             out().flush();
         }
         return ExitStatus.DONE;
     }
 
-    static List<String> lines(JsonObject snapshot) {
+    static List<String> lines(JsonObject snapshot, int columns) {
         JsonArray nodes = snapshot.getAsJsonArray("nodes");
         JsonArray processes = snapshot.getAsJsonArray("processes");
         JsonArray activities = snapshot.getAsJsonArray("activities");
@@ -77,7 +78,7 @@ final class TopVerb extends Verb {
         lines.add("");
         lines.addAll(Tables.nodes(nodes));
         lines.add("");
-        lines.addAll(Tables.processes(processes));
+        lines.addAll(Tables.processes(processes, columns));
         lines.addAll(Tables.omittedProcesses(nodes));
         if (!activities.isEmpty()) {
             lines.add("");

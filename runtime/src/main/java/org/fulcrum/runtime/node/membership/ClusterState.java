@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -39,6 +40,8 @@ public final class ClusterState {
     private final ReportCache reportCache = new ReportCache();
     private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, String> foreignSites = new HashMap<>();
+    private final Map<String, ControlMessage.AutomationNews> automation = new ConcurrentHashMap<>();
+    private final Map<String, Long> leftIncarnations = new ConcurrentHashMap<>();
     private volatile boolean changed;
     private volatile long minIncarnation;
 
@@ -74,6 +77,34 @@ public final class ClusterState {
     /** Takes gossip: entries that a member has sent about several members. */
     void receiveGossip(List<GossipEntry<NodeReport>> entries) {
         entries.forEach(entry -> step(new MemberTable.Event.ReceivedEntry<>(entry)));
+    }
+
+    /** Takes the level of automation that a node applies. */
+    void receiveAutomation(ControlMessage.AutomationNews news) {
+        if (automation.size() < MemberTable.MAX_MEMBERS || automation.containsKey(news.name())) {
+            automation.put(news.name(), news);
+        }
+    }
+
+    /** Returns the level of automation that the sender of a report applies; empty if the level is unknown. */
+    public String automationOf(NodeReport report) {
+        if (report.name().equals(self) && !report.observer()) {
+            return policy.get().automation();
+        }
+        ControlMessage.AutomationNews news = automation.get(report.name());
+        return news != null && news.incarnation() == report.incarnation() ? news.level() : "";
+    }
+
+    /** Returns whether an incarnation of a member has sent a farewell. */
+    public boolean hasLeft(String name, long incarnation) {
+        return leftIncarnations.getOrDefault(name, -1L) >= incarnation;
+    }
+
+    private void storeFarewell(GossipEntry<NodeReport> farewell) {
+        if (leftIncarnations.size() >= MemberTable.MAX_MEMBERS) {
+            leftIncarnations.clear();
+        }
+        leftIncarnations.merge(farewell.name(), farewell.incarnation(), Math::max);
     }
 
     /** Takes a new report of this member itself. */
@@ -134,6 +165,10 @@ public final class ClusterState {
     }
 
     private void step(MemberTable.Event<NodeReport> event) {
+        if (event instanceof MemberTable.Event.ReceivedEntry<NodeReport> news
+                && news.entry().isFarewell()) {
+            storeFarewell(news.entry());
+        }
         List<MemberTable.Effect> effects;
         synchronized (members) {
             effects = members.step(event, nowMillis());
@@ -217,6 +252,13 @@ public final class ClusterState {
         }
     }
 
+    /** Returns the number of visible members. */
+    int size() {
+        synchronized (members) {
+            return members.rows(nowMillis()).size();
+        }
+    }
+
     public ClusterSnapshot snapshot() {
         return snapshot(report -> report);
     }
@@ -230,7 +272,7 @@ public final class ClusterState {
         synchronized (members) {
             siteOfMember = Map.copyOf(foreignSites);
         }
-        return SnapshotAssembly.of(Instant.now(), self, site, rows, policy.get(), siteOfMember);
+        return SnapshotAssembly.of(Instant.now(), self, site, rows, policy.get(), siteOfMember, this::automationOf);
     }
 
     /** Returns the latest report of a home node about one of its processes. */

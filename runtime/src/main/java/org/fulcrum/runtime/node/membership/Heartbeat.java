@@ -128,6 +128,10 @@ public final class Heartbeat implements AutoCloseable {
         if (measure || urgent) {
             reportListener.accept(report);
         }
+        serveListeners();
+    }
+
+    private void serveListeners() {
         if (clusterState.hasListeners()) {
             listFetcher.requestOldLists();
         }
@@ -180,7 +184,7 @@ public final class Heartbeat implements AutoCloseable {
      */
     private void pause(long untilNanos) throws InterruptedException {
         Thread.sleep(MIN_GAP_MILLIS);
-        clusterState.publish();
+        serveListeners();
         while (!stopped) {
             long leftMillis = (untilNanos - System.nanoTime()) / 1_000_000;
             if (leftMillis <= 0) {
@@ -190,7 +194,7 @@ public final class Heartbeat implements AutoCloseable {
             if (earlyBeatRequests.tryAcquire(slice, TimeUnit.MILLISECONDS)) {
                 return;
             }
-            clusterState.publish();
+            serveListeners();
         }
     }
 

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.node.membership;
 
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,16 +37,35 @@ final class ListFetcher {
     private final Consumer<Collection<String>> requestSender;
     private final Map<String, Long> skippedSinceMillis = new ConcurrentHashMap<>();
 
+    private final Map<String, Long> askedAtMillis = new HashMap<>();
+
     ListFetcher(ClusterState clusterState, Consumer<Collection<String>> requestSender) {
         this.clusterState = clusterState;
         this.requestSender = requestSender;
     }
 
-    /** Requests lists from the members whose lists are oldest. Does not wait for the answers. */
-    void requestOldLists() {
+    /** Returns how many members are asked at once. Eight such batches reach all members. */
+    static int batchSize(int members) {
+        return Math.max(MAX_PENDING, Math.ceilDiv(members, 8));
+    }
+
+    /**
+     * Requests one batch of old lists, and does not wait for the answers. A console calls this five times per second.
+     * Members that do not answer are asked again after 1 s, but only after all others.
+     */
+    synchronized void requestOldLists() {
+        long now = nowMillis();
         List<String> stale = clusterState.membersWithListsOlderThan(STALE_MILLIS);
-        if (!stale.isEmpty()) {
-            requestSender.accept(stale.stream().limit(MAX_PENDING).toList());
+        askedAtMillis.keySet().retainAll(new HashSet<>(stale));
+        List<String> next = stale.stream()
+                .filter(name ->
+                        !askedAtMillis.containsKey(name) || now - askedAtMillis.get(name) >= MemberTable.PERIOD_MILLIS)
+                .sorted(Comparator.comparingLong(name -> askedAtMillis.getOrDefault(name, Long.MIN_VALUE)))
+                .limit(batchSize(clusterState.size()))
+                .toList();
+        if (!next.isEmpty()) {
+            next.forEach(name -> askedAtMillis.put(name, now));
+            requestSender.accept(next);
         }
     }
 

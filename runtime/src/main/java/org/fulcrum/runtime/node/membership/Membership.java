@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.membership;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +36,8 @@ public final class Membership implements AutoCloseable {
     private final PolicyKeeper policy;
     private final PartnerSites partnerSites;
     private final CompletableFuture<Heartbeat> heartbeat = new CompletableFuture<>();
+
+    private volatile Consumer<ControlMessage.ArchiveNews> archiveListener = news -> {};
 
     private Membership(
             GroupSettings settings,
@@ -87,6 +90,21 @@ public final class Membership implements AutoCloseable {
                 Optional<ControlMessage.VersionedPolicy> newerPolicy = policy.receive(news);
                 clusterState.markChanged();
                 return newerPolicy;
+            }
+
+            @Override
+            public void automationReceived(ControlMessage.AutomationNews news) {
+                clusterState.receiveAutomation(news);
+            }
+
+            @Override
+            public void archiveNewsReceived(ControlMessage.ArchiveNews news) {
+                archiveListener.accept(news);
+            }
+
+            @Override
+            public String ownAutomation() {
+                return policy.parameters().automation().word();
             }
 
             @Override
@@ -158,6 +176,36 @@ public final class Membership implements AutoCloseable {
 
     private ClusterSnapshot knownSnapshot(UnaryOperator<NodeReport> view) {
         return clusterState.snapshot(report -> view.apply(commandLines.complete(report)));
+    }
+
+    /** Sets the receiver of events and losses from other nodes. The receiver must not block. */
+    public void onArchiveNews(Consumer<ControlMessage.ArchiveNews> listener) {
+        archiveListener = listener;
+    }
+
+    /** Requests lists and command lines for the archive. Does not wait for the answers. */
+    public void requestForArchive(Duration maxAge, boolean withArguments) {
+        List<String> stale = clusterState.membersWithListsOlderThan(maxAge.toMillis());
+        List<MemberTable.Row<NodeReport>> nodes = otherNodesOfSite();
+        controlPlane.requestReports(stale.stream()
+                .filter(controlPlane::isInView)
+                .limit(ListFetcher.batchSize(nodes.size()))
+                .toList());
+        if (withArguments) {
+            CompletableFuture<Void> unusedEnd = commandLines.update(nodes);
+        }
+    }
+
+    /** Returns the latest reports of all members, with the arguments that are known. */
+    public List<MemberTable.Row<NodeReport>> rowsWithArguments() {
+        return clusterState.rows().stream()
+                .map(row -> new MemberTable.Row<>(row.name(), commandLines.complete(row.report()), row.ageMillis()))
+                .toList();
+    }
+
+    /** Returns the name of this member. */
+    public String name() {
+        return name;
     }
 
     /** Returns the nodes of the local site, without this member and without observers. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeatures;
@@ -35,7 +36,7 @@ import org.fulcrum.runtime.platform.NodeReading;
  * time, memory and threads. The node where the body runs measures these three. For a guest from another site, there may
  * be no other data. Does no I/O.
  */
-final class SnapshotAssembly {
+public final class SnapshotAssembly {
     private static final int MAX_ACTIVITIES = 64;
 
     /** A body, named by the key of its process, and the node that measured the body. */
@@ -50,17 +51,19 @@ final class SnapshotAssembly {
     }
 
     /** Returns the snapshot. {@code foreignSites} contains known members of other sites, with their sites. */
-    static ClusterSnapshot of(
+    public static ClusterSnapshot of(
             Instant now,
             String self,
             String site,
             List<MemberTable.Row<NodeReport>> rows,
             PolicySnapshot policy,
-            Map<String, String> foreignSites) {
+            Map<String, String> foreignSites,
+            Function<NodeReport, String> automation) {
         SnapshotAssembly assembly = new SnapshotAssembly(rows);
         CpuFeatures allFeatures = CpuBaseline.of(rows).union();
-        List<NodeSnapshot> nodes =
-                rows.stream().map(row -> node(self, allFeatures, row)).toList();
+        List<NodeSnapshot> nodes = rows.stream()
+                .map(row -> node(self, allFeatures, row, automation.apply(row.report())))
+                .toList();
         List<ProcessSnapshot> reported = rows.stream()
                 .flatMap(row -> row.report().homes().stream().map(home -> assembly.process(row.name(), home)))
                 .toList();
@@ -70,10 +73,12 @@ final class SnapshotAssembly {
                 .flatMap(row -> row.report().recommendations().stream())
                 .toList();
         List<SiteSnapshot> sites = SiteSummary.of(site, rows, Policy.detached(policy.settings()), foreignSites);
-        return new ClusterSnapshot(now, self, nodes, processes, activities(rows), recommendations, policy, sites, List.of());
+        return new ClusterSnapshot(
+                now, self, nodes, processes, activities(rows), recommendations, policy, sites, List.of());
     }
 
-    private static NodeSnapshot node(String self, CpuFeatures allFeatures, MemberTable.Row<NodeReport> row) {
+    private static NodeSnapshot node(
+            String self, CpuFeatures allFeatures, MemberTable.Row<NodeReport> row, String automation) {
         NodeReport report = row.report();
         NodeReading reading = report.reading();
         return new NodeSnapshot(
@@ -97,7 +102,7 @@ final class SnapshotAssembly {
                 report.observer() ? CpuSnapshot.NONE : cpu(report.cpu(), allFeatures),
                 report.availability(),
                 report.site(),
-                "",
+                automation,
                 row.ageMillis());
     }
 

@@ -8,13 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
@@ -29,8 +29,11 @@ import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.node.archive.LossSource;
+import org.fulcrum.runtime.node.archive.SiteArchive;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.Membership;
+import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.scheduling.JobHosts;
 import org.fulcrum.runtime.scheduling.Placement;
 import org.fulcrum.runtime.scheduling.PolicyKeeper;
@@ -38,11 +41,11 @@ import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 
 /** Queries and commands of one user at this member. Each command goes to the node that carries it out. Thread-safe. */
-public final class ClusterOperator implements Operator {
+public class ClusterOperator implements Operator {
     private static final long RECENT_MILLIS = 3_000;
 
     private final Caller caller;
-    private final UnaryOperator<NodeReport> view;
+    private final Visibility view;
     private final MemberParts member;
 
     /**
@@ -51,8 +54,9 @@ public final class ClusterOperator implements Operator {
      * @param self name of the member
      * @param membership what the member knows about the cluster, and its connections
      * @param nodeParts parts that only a node has; empty for an observer
+     * @param losses the deaths of nodes that nobody has dismissed
      */
-    public record MemberParts(String self, Membership membership, Optional<NodeParts> nodeParts) {
+    public record MemberParts(String self, Membership membership, Optional<NodeParts> nodeParts, LossSource losses) {
         /** Returns what the member knows about the cluster. */
         public ClusterState clusterState() {
             return membership.clusterState();
@@ -80,9 +84,9 @@ public final class ClusterOperator implements Operator {
             JobHosts jobHosts,
             Supplier<JobRules> jobRules) {}
 
-    /** Creates the operator of a caller. {@code view} hides from reports what the caller may not see. */
-    public ClusterOperator(Caller caller, UnaryOperator<NodeReport> view, MemberParts member) {
-        this.caller = caller;
+    /** Creates the operator of a caller. {@code view} names the caller, and what the caller may see. */
+    public ClusterOperator(Visibility view, MemberParts member) {
+        this.caller = view.reader();
         this.view = view;
         this.member = member;
     }
@@ -94,12 +98,28 @@ public final class ClusterOperator implements Operator {
 
     @Override
     public ClusterSnapshot snapshot() {
-        return member.membership().snapshot(view);
+        CompletableFuture<?> lossesKnown = member.losses().refresh();
+        ClusterSnapshot snapshot = member.membership().snapshot(view);
+        lossesKnown.join();
+        return member.losses().addTo(snapshot, view);
     }
 
     @Override
     public Subscription subscribe(Consumer<ClusterSnapshot> listener) {
-        return member.membership().subscribe(view, listener);
+        return member.membership().subscribe(view, snapshot -> {
+            CompletableFuture<?> unusedEnd = member.losses().refresh();
+            listener.accept(member.losses().addTo(snapshot, view));
+        });
+    }
+
+    @Override
+    public CompletableFuture<NodeLoss> dismissLoss(String node) {
+        return archive().dismiss(node, member.losses());
+    }
+
+    @Override
+    public SiteArchive archive() {
+        return new SiteArchive(member.membership(), view);
     }
 
     @Override

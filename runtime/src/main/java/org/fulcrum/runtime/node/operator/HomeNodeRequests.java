@@ -107,9 +107,10 @@ public final class HomeNodeRequests implements PeerRequestHandler {
         }
 
         manualMoves.storeOrder(process.key(), order);
+        MoveOrder signed = order.withAskedBy(caller.name().equals(Caller.RUNTIME) ? caller.node() : caller.toString());
         return caller.role() == Role.ADMIN
-                ? engine.move(pid, target.get(), order)
-                : engine.moveUnprivileged(pid, target.get(), order);
+                ? engine.move(pid, target.get(), signed)
+                : engine.moveUnprivileged(pid, target.get(), signed);
     }
 
     @Override

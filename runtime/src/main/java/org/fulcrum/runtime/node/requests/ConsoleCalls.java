@@ -34,6 +34,11 @@ final class ConsoleCalls {
             case "drain-plan" -> operator.drainPlan(fields.text("node"));
             case "policy" -> operator.changePolicy(fields.textMap("changes"));
             case "site" -> operator.orderSite(fields.text("site"), NodeVerbs.siteOrder(fields.text("order")));
+            case "dismiss" -> operator.dismissLoss(fields.text("node"));
+            case "events" -> operator.archive().events(fields.time("since"));
+            case "node-samples" -> operator.archive().nodeSamples(fields.text("node"));
+            case "cluster-samples" -> operator.archive().clusterSamples();
+            case "snapshot-at" -> operator.archive().snapshotAt(fields.time("time"));
             default -> throw new OperatorException("unknown-verb", "no such call: " + call);
         };
         // Each step of a move has its own timeout, so the wait needs none.

@@ -59,7 +59,7 @@ public final class LocalVerbs implements VerbHandler {
     public JsonObject handle(JsonObject request, PeerCredentials caller, Progress progress)
             throws OperatorException, IOException {
         Caller user = access.people().localUser(caller.uid());
-        ClusterOperator operator = new ClusterOperator(user, access.viewOf(user), member);
+        ClusterOperator operator = new ClusterOperator(access.viewOf(user), member);
         RequestFields fields = new RequestFields(request);
         String verb = fields.text("verb");
         return switch (verb) {

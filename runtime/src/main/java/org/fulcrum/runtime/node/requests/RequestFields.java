@@ -2,6 +2,8 @@ package org.fulcrum.runtime.node.requests;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +42,15 @@ record RequestFields(JsonObject request) {
         String text = text(name);
         return ProcessKey.parse(text, home)
                 .orElseThrow(() -> new OperatorException("bad-request", "'" + text + "' is neither PID nor NODE:PID"));
+    }
+
+    /** Returns the time in a required field. */
+    Instant time(String name) throws OperatorException {
+        try {
+            return Instant.parse(text(name));
+        } catch (DateTimeParseException wrong) {
+            throw badRequest(name, "a time such as 2026-03-01T12:00:00Z");
+        }
     }
 
     /** Returns a simple value as text; empty if the field is missing or has another type. */

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -41,6 +42,21 @@ final class SnapshotJson {
         json.add("recommendations", array(s.recommendations(), SnapshotJson::recommendation));
         json.add("policy", policy(s.policy()));
         json.add("sites", array(s.sites(), SnapshotJson::site));
+        json.add("losses", array(s.losses(), SnapshotJson::loss));
+        return json;
+    }
+
+    private static JsonObject loss(NodeLoss loss) {
+        JsonObject json = new JsonObject();
+        json.addProperty("node", loss.node());
+        json.addProperty("site", loss.site());
+        json.addProperty("since", loss.since().toString());
+        json.addProperty("back", loss.back());
+        json.add("programs", array(loss.programs(), lost -> {
+            JsonObject line = program(lost.key().toString(), lost.command());
+            line.addProperty("user", lost.user());
+            return line;
+        }));
         return json;
     }
 
@@ -66,6 +82,7 @@ final class SnapshotJson {
         json.add("cpu", n.observer() ? JsonNull.INSTANCE : cpu(n.cpu()));
         json.add("standing", availability(n.availability()));
         json.addProperty("site", n.site());
+        json.addProperty("automation", n.automation().isEmpty() ? null : n.automation());
         json.addProperty("ageMillis", n.ageMillis());
         return json;
     }

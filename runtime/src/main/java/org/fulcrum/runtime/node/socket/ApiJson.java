@@ -14,6 +14,7 @@ import com.google.gson.JsonSerializer;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
 
@@ -33,7 +34,8 @@ public final class ApiJson {
         return new GsonBuilder()
                 .serializeSpecialFloatingPointValues()
                 .registerTypeAdapter(Optional.class, new OptionalForm())
-                .registerTypeAdapter(Instant.class, new InstantForm());
+                .registerTypeAdapter(Instant.class, new InstantForm())
+                .registerTypeAdapter(OffsetDateTime.class, new ZonedForm());
     }
 
     /** Returns a value as JSON. */
@@ -71,6 +73,18 @@ public final class ApiJson {
         @Override
         public Instant deserialize(JsonElement json, Type type, JsonDeserializationContext context) {
             return Instant.parse(json.getAsString());
+        }
+    }
+
+    private static final class ZonedForm implements JsonSerializer<OffsetDateTime>, JsonDeserializer<OffsetDateTime> {
+        @Override
+        public JsonElement serialize(OffsetDateTime value, Type type, JsonSerializationContext context) {
+            return new JsonPrimitive(value.toString());
+        }
+
+        @Override
+        public OffsetDateTime deserialize(JsonElement json, Type type, JsonDeserializationContext context) {
+            return OffsetDateTime.parse(json.getAsString());
         }
     }
 

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.ssh;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,13 +12,18 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.api.Archive;
+import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -32,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A console's connection to the local socket of a node, through ssh. */
-public final class SshConnection implements Connection {
+public final class SshConnection implements Connection, Archive {
     private static final Logger LOG = LoggerFactory.getLogger(SshConnection.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -178,6 +184,36 @@ public final class SshConnection implements Connection {
     @Override
     public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order) {
         return call("site", Map.of("site", site, "order", order), PolicySnapshot.class);
+    }
+
+    @Override
+    public CompletableFuture<NodeLoss> dismissLoss(String node) {
+        return call("dismiss", Map.of("node", node), NodeLoss.class);
+    }
+
+    @Override
+    public Archive archive() {
+        return this;
+    }
+
+    @Override
+    public CompletableFuture<EventList> events(Instant since) {
+        return call("events", Map.of("since", since), EventList.class);
+    }
+
+    @Override
+    public CompletableFuture<List<NodeSample>> nodeSamples(String node) {
+        return call("node-samples", Map.of("node", node), NodeSample[].class).thenApply(List::of);
+    }
+
+    @Override
+    public CompletableFuture<List<ClusterSample>> clusterSamples() {
+        return call("cluster-samples", Map.of(), ClusterSample[].class).thenApply(List::of);
+    }
+
+    @Override
+    public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
+        return call("snapshot-at", Map.of("time", time), ClusterSnapshot.class);
     }
 
     @Override

@@ -86,4 +86,13 @@ class ListFetcherTest {
         fetcher.requestAndAwait();
         assertEquals(NODES - ListFetcher.MAX_PENDING, requests.getFirst().size());
     }
+
+    @Test
+    void consoleAsksAThousandNodesInEightBatchesEvenIfNoneAnswers() {
+        IntStream.rangeClosed(NODES + 1, 1000).forEach(i -> receiveGossip("n" + i, 0));
+        ListFetcher fetcher = new ListFetcher(clusterState, requests::add);
+        IntStream.range(0, 8).forEach(i -> fetcher.requestOldLists());
+        assertEquals(
+                1000, requests.stream().flatMap(Collection::stream).distinct().count());
+    }
 }

@@ -36,7 +36,7 @@ class SnapshotAssemblyTest {
     }
 
     private static List<ProcessSnapshot> processes(List<MemberTable.Row<NodeReport>> rows) {
-        return SnapshotAssembly.of(Instant.EPOCH, "n1", "a", rows, POLICY, Map.of())
+        return SnapshotAssembly.of(Instant.EPOCH, "n1", "a", rows, POLICY, Map.of(), report -> "")
                 .processes();
     }
 

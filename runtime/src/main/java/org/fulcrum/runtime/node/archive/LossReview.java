@@ -1,0 +1,246 @@
+package org.fulcrum.runtime.node.archive;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.cluster.GuestReport;
+import org.fulcrum.runtime.cluster.HomeReport;
+import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.core.gossip.MemberTable;
+
+/**
+ * Finds the programs that were lost with a node, and corrects losses by the reports of home nodes. Only the home node
+ * knows for certain whether a program is lost. Does no I/O. Not thread-safe.
+ */
+final class LossReview {
+
+    /** Max delay between two reports about the same thing, milliseconds. */
+    private static final long TOLERANCE_MILLIS = 3_000;
+
+    /** A node that is back is blamed for further lost programs only this long after its death, milliseconds. */
+    private static final long BLAME_MILLIS = 60_000;
+
+    private enum Fate {
+        UNKNOWN,
+        LOST,
+        NOT_LOST
+    }
+
+    /** A program that its home node reports as lost with a host, and the time of the first such report. */
+    private record ReportedLoss(StoredProgram program, String host, long seenAtMillis) {}
+
+    private final BiPredicate<String, Long> hasLeft;
+    private final Consumer<StoredEvent> events;
+    private Map<ProcessKey, ReportedLoss> reportedLosses = Map.of();
+    private Map<String, NodeReport> present = Map.of();
+    private Map<String, Loss> losses = new HashMap<>();
+    private long nowMillis;
+
+    LossReview(BiPredicate<String, Long> hasLeft, Consumer<StoredEvent> events) {
+        this.hasLeft = hasLeft;
+        this.events = events;
+    }
+
+    /** Returns the losses that are new or have changed. The time is in milliseconds since 1970. */
+    List<Loss> update(SiteView site, List<DeathWatch.Death> deaths, Map<String, Loss> known, long timeMillis) {
+        nowMillis = timeMillis;
+        losses = new HashMap<>(known);
+        present = site.presentNodes().collect(Collectors.toMap(MemberTable.Row::name, MemberTable.Row::report));
+        collectReportedLosses();
+        deaths.forEach(death -> losses.put(death.last().name(), newLoss(death, site)));
+        List.copyOf(losses.values()).forEach(loss -> losses.put(loss.node(), revised(loss)));
+        return losses.values().stream()
+                .filter(loss -> !loss.equals(known.get(loss.node())))
+                .toList();
+    }
+
+    private void collectReportedLosses() {
+        Map<ProcessKey, ReportedLoss> next = new TreeMap<>();
+        present.forEach((node, report) -> report.homes().stream()
+                .filter(home -> home.residency() == Residency.LOST)
+                .forEach(home -> {
+                    StoredProgram program = StoredProgram.of(node, home);
+                    next.put(
+                            program.key(),
+                            reportedLosses.getOrDefault(
+                                    program.key(), new ReportedLoss(program, home.node(), nowMillis)));
+                }));
+        reportedLosses = next;
+    }
+
+    private Loss newLoss(DeathWatch.Death death, SiteView site) {
+        NodeReport last = death.last();
+        Map<ProcessKey, StoredProgram> programs = new TreeMap<>();
+        Set<String> localNodes = site.nodes().map(MemberTable.Row::name).collect(Collectors.toSet());
+        if (!death.restarted()) {
+            // A runtime that restarts at once takes its own programs over, and its new guests are not those of its
+            // death.
+            Stream.concat(
+                            Stream.of(last),
+                            site.nodes()
+                                    .map(MemberTable.Row::report)
+                                    .filter(report -> !report.name().equals(last.name())))
+                    .forEach(report -> report.homes().stream()
+                            .filter(home -> home.residency() != Residency.LOST)
+                            .filter(home -> report.name().equals(last.name())
+                                    || home.node().equals(last.name()))
+                            .map(home -> StoredProgram.of(report.name(), home))
+                            .forEach(program -> programs.put(program.key(), program)));
+        }
+        last.guests().stream()
+                .map(GuestReport::key)
+                .filter(key -> !localNodes.contains(key.home()))
+                .forEach(key ->
+                        programs.put(key, new StoredProgram(key.home(), key.pid(), StoredProgram.FOREIGN_UID, "", "")));
+        losses.values().stream().flatMap(Loss::programs).forEach(program -> programs.remove(program.key()));
+
+        List<StoredProgram> earlier = Optional.ofNullable(losses.get(last.name())).stream()
+                .flatMap(Loss::programs)
+                .toList();
+        Loss loss = new Loss(
+                last.name(),
+                last.site(),
+                last.incarnation(),
+                last.sequence(),
+                1,
+                nowMillis - death.silentMillis(),
+                false,
+                false,
+                List.copyOf(programs.values()),
+                earlier);
+        String detail = death.restarted()
+                ? last.name() + " was started again without a clean stop"
+                : last.name() + " has died or is cut off: no news for " + death.silentMillis() / 1000 + " s";
+        events.accept(StoredEvent.of(
+                "death/" + idOf(loss),
+                loss.sinceMillis(),
+                ClusterEvent.Kind.DEATH,
+                loss.node(),
+                ClusterEvent.Result.LOST,
+                detail));
+        loss.presumed().forEach(program -> events.accept(lossEvent(loss, program)));
+        return loss;
+    }
+
+    private static String idOf(Loss loss) {
+        return loss.node() + "/" + loss.incarnation() + "/" + loss.sequence();
+    }
+
+    private static StoredEvent lossEvent(Loss loss, StoredProgram program) {
+        String role = program.home().equals(loss.node()) ? "home node " : "host ";
+        return StoredEvent.of(
+                        "loss/" + idOf(loss) + "/" + program.key(),
+                        loss.sinceMillis(),
+                        ClusterEvent.Kind.LOSS,
+                        loss.node(),
+                        ClusterEvent.Result.LOST,
+                        "lost with its " + role + loss.node())
+                .about(program, "");
+    }
+
+    private Loss revised(Loss loss) {
+        NodeReport latest = present.get(loss.node());
+        boolean runs =
+                latest != null && (latest.incarnation() > loss.incarnation() || latest.sequence() > loss.sequence());
+        if (!loss.back() && runs && latest != null && latest.incarnation() == loss.incarnation()) {
+            events.accept(StoredEvent.of(
+                    "back/" + idOf(loss),
+                    nowMillis,
+                    ClusterEvent.Kind.NODE,
+                    loss.node(),
+                    ClusterEvent.Result.DONE,
+                    loss.node() + " is back: it was only cut off"));
+        }
+        if (loss.dismissed()) {
+            return loss.revised(loss.back() || runs, List.of(), List.of());
+        }
+        if (!loss.back() && !runs && loss.confirmed().isEmpty() && hasLeft.test(loss.node(), loss.incarnation())) {
+            events.accept(StoredEvent.of(
+                            "death/" + idOf(loss),
+                            nowMillis,
+                            ClusterEvent.Kind.DEATH,
+                            loss.node(),
+                            ClusterEvent.Result.LOST,
+                            "")
+                    .asWithdrawal());
+            loss.presumed()
+                    .forEach(program -> events.accept(lossEvent(loss, program).asWithdrawal()));
+            return loss.asDismissed();
+        }
+        List<StoredProgram> presumed = new ArrayList<>();
+        List<StoredProgram> confirmed = new ArrayList<>(loss.confirmed());
+        for (StoredProgram program : loss.presumed()) {
+            Fate fate = fate(loss, program, runs);
+            if (fate == Fate.UNKNOWN) {
+                presumed.add(program);
+                continue;
+            }
+            // The home node records its own event for a program that is really lost.
+            events.accept(lossEvent(loss, program).asWithdrawal());
+            if (fate == Fate.LOST) {
+                confirmed.add(program);
+            }
+        }
+        confirmed.addAll(furtherLostPrograms(loss));
+        return loss.revised(loss.back() || runs, presumed, confirmed);
+    }
+
+    /** Returns the programs that home nodes have lost with this death, and that no loss lists yet. */
+    private List<StoredProgram> furtherLostPrograms(Loss loss) {
+        if (loss.back() && nowMillis - loss.sinceMillis() > BLAME_MILLIS) {
+            return List.of();
+        }
+        return reportedLosses.values().stream()
+                .filter(lost ->
+                        lost.host.equals(loss.node()) && lost.seenAtMillis >= loss.sinceMillis() - TOLERANCE_MILLIS)
+                .map(ReportedLoss::program)
+                .filter(lost -> losses.values().stream()
+                        .flatMap(Loss::programs)
+                        .noneMatch(listed -> listed.key().equals(lost.key())))
+                .toList();
+    }
+
+    private Fate fate(Loss loss, StoredProgram program, boolean nodeRuns) {
+        boolean homeDied = program.home().equals(loss.node());
+        if (program.uid() == StoredProgram.FOREIGN_UID) {
+            NodeReport host = present.get(loss.node());
+            return nodeRuns
+                            && host != null
+                            && host.guests().stream()
+                                    .anyMatch(guest -> guest.key().equals(program.key()))
+                    ? Fate.NOT_LOST
+                    : Fate.UNKNOWN;
+        }
+        NodeReport home = present.get(program.home());
+        if (home == null || (homeDied && !nodeRuns)) {
+            return Fate.UNKNOWN;
+        }
+        Optional<HomeReport> listed = home.homes().stream()
+                .filter(report -> report.pid() == program.pid())
+                .findFirst();
+        if (listed.isEmpty()) {
+            // A home node that has run all the time would list a lost program. So the program has ended normally.
+            boolean ranAllTheTime =
+                    homeDied ? home.incarnation() == loss.incarnation() : home.incarnation() < loss.sinceMillis();
+            return ranAllTheTime && home.unlistedProcesses() == 0 ? Fate.NOT_LOST : Fate.UNKNOWN;
+        }
+        HomeReport report = listed.get();
+        if (report.residency() == Residency.LOST) {
+            return Fate.LOST;
+        }
+        // After a reboot, another program may have the same pid.
+        boolean isSameProgram = report.aliveMillis() + TOLERANCE_MILLIS >= nowMillis - loss.sinceMillis();
+        return isSameProgram && (nodeRuns || !report.node().equals(loss.node())) ? Fate.NOT_LOST : Fate.UNKNOWN;
+    }
+}

@@ -1,0 +1,25 @@
+package org.fulcrum.runtime.node.archive;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.node.membership.Visibility;
+
+/** The deaths of nodes that nobody has dismissed, as one member knows them. Thread-safe. */
+public abstract class LossSource {
+
+    LossSource() {}
+
+    abstract List<Loss> shown();
+
+    /** Takes a loss that a node has just dismissed, so that the next snapshot already lacks it. */
+    abstract void dismissed(Loss loss);
+
+    /** Updates the losses if they are old. The future completes within 1 s, and never fails. */
+    public abstract CompletableFuture<?> refresh();
+
+    /** Returns a snapshot with the losses that a reader may see. */
+    public ClusterSnapshot addTo(ClusterSnapshot snapshot, Visibility view) {
+        return Loss.addTo(snapshot, shown(), view);
+    }
+}

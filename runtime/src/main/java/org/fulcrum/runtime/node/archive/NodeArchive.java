@@ -1,0 +1,327 @@
+package org.fulcrum.runtime.node.archive;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Gatherers;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.cluster.ArchiveRequests;
+import org.fulcrum.runtime.cluster.ControlMessage;
+import org.fulcrum.runtime.cluster.HomeReport;
+import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.Request;
+import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.node.membership.Membership;
+import org.fulcrum.runtime.node.report.UserNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The archive of one node. Its thread stores events, exchanges events and losses with other nodes, and does the work of
+ * an archivist once per second. No public method blocks, except {@link #close}. Thread-safe.
+ */
+public final class NodeArchive implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeArchive.class);
+
+    private static final long TICK_MILLIS = 1_000;
+    private static final int TICKS_PER_GOSSIP = 3;
+    private static final int TICKS_PER_CLEANUP = 600;
+    private static final int MAX_WAITING = 4096;
+    private static final int EVENTS_PER_MESSAGE = 16;
+    private static final int LOSSES_PER_GOSSIP = 8;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The content of {@link ControlMessage.ArchiveNews}. */
+    record News(List<StoredEvent> events, List<Loss> losses) {
+        News {
+            events = List.copyOf(events);
+            losses = List.copyOf(losses);
+        }
+    }
+
+    private final Membership membership;
+    private final EventLog events;
+    private final LossTable losses;
+    private final SampleLog samples;
+    private final SnapshotLog snapshots;
+    private final OwnEvents ownEvents;
+    private final DeathWatch deathWatch;
+    private final LossReview lossReview;
+    private final UserNames users = new UserNames(Path.of("/etc/passwd"));
+    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>(MAX_WAITING);
+    private final Thread thread = Thread.ofPlatform().daemon().name("archive").unstarted(this::run);
+
+    // Only the archive's thread uses the following fields.
+    private final List<StoredEvent> unsent = new ArrayList<>();
+    private boolean stopped;
+    private long ticks;
+    private long sampledAtMillis;
+    private int moves;
+    private int failedMoves;
+
+    /** Opens the archive in the state directory of a node. */
+    public NodeArchive(Membership membership, Path stateDirectory, long incarnation) {
+        this.membership = membership;
+        events = new EventLog(stateDirectory);
+        losses = new LossTable(stateDirectory);
+        samples = new SampleLog(stateDirectory);
+        snapshots = new SnapshotLog(stateDirectory);
+        ownEvents = new OwnEvents(membership.name(), incarnation, this::addOwn);
+        deathWatch = new DeathWatch(membership.clusterState()::hasLeft, monotonicMillis());
+        lossReview = new LossReview(membership.clusterState()::hasLeft, this::addOwn);
+        submit(() -> ownEvents.nodeChanged("has started", incarnation));
+    }
+
+    /** Starts the thread. */
+    public void start() {
+        membership.onArchiveNews(news ->
+                submit(() -> PackedJson.unpack(news.packed(), News.class).ifPresent(this::receive)));
+        thread.start();
+    }
+
+    /** Returns the part that answers the questions of local users and other members. */
+    public ArchiveRequests server() {
+        return new ArchiveServer(this);
+    }
+
+    /** Returns the losses that this node knows. */
+    public LossSource losses() {
+        return losses;
+    }
+
+    EventLog events() {
+        return events;
+    }
+
+    SampleLog samples() {
+        return samples;
+    }
+
+    SnapshotLog snapshots() {
+        return snapshots;
+    }
+
+    /** Records a move of a program whose home is this node. */
+    public void moveEnded(Engine.EndedMove move) {
+        long now = System.currentTimeMillis();
+        Engine.HomeProcess process = move.process();
+        submit(() -> {
+            String command = process.command().isEmpty()
+                    ? membership
+                            .clusterState()
+                            .homeReport(membership.name(), process.key().pid())
+                            .map(HomeReport::command)
+                            .orElse("")
+                    : process.command();
+            ownEvents.moveEnded(
+                    move,
+                    new StoredProgram(
+                            membership.name(), process.key().pid(), process.uid(), users.of(process.uid()), command),
+                    now);
+        });
+    }
+
+    /** Records what has changed in this node's own report. */
+    public void ownReportChanged(NodeReport report) {
+        long now = System.currentTimeMillis();
+        submit(() -> ownEvents.reportChanged(report, now));
+    }
+
+    void requestEnded(Request request, ControlMessage.Answer answer) {
+        long now = System.currentTimeMillis();
+        if (!(request.question() instanceof ControlMessage.NodeQuestion
+                || request.question() instanceof ControlMessage.ArchiveQuestion)) {
+            submit(() -> ownEvents.requestEnded(request, answer, now));
+        }
+    }
+
+    /** Stores changed losses, and sends them to all nodes. */
+    void publish(List<Loss> changed) {
+        if (!changed.isEmpty()) {
+            changed.forEach(losses::merge);
+            membership.clusterState().markChanged();
+            List<String> nodes = SiteView.of(membership).nodesWithArchive();
+            changed.forEach(loss -> send(nodes, List.of(), List.of(loss)));
+        }
+    }
+
+    private void submit(Runnable task) {
+        if (!tasks.offer(task)) {
+            LOG.debug("dropped an entry of the archive, because the disk is too slow");
+        }
+    }
+
+    private void run() {
+        long nextTick = monotonicMillis();
+        while (!stopped) {
+            try {
+                long leftMillis = nextTick - monotonicMillis();
+                Runnable task = leftMillis > 0 ? tasks.poll(leftMillis, TimeUnit.MILLISECONDS) : null;
+                if (task == null) {
+                    nextTick = monotonicMillis() + TICK_MILLIS;
+                    tick();
+                } else {
+                    int before = unsent.size();
+                    task.run();
+                    if (unsent.size() > before) {
+                        sendEvents(SiteView.of(membership));
+                    }
+                }
+            } catch (InterruptedException interrupted) {
+                return;
+            } catch (RuntimeException failed) {
+                LOG.error(LogEvent.INTERNAL_ERROR, "a step of the archive failed, continuing with the next", failed);
+            }
+        }
+    }
+
+    private void addOwn(StoredEvent event) {
+        store(event);
+        if (unsent.size() == MAX_WAITING) {
+            unsent.removeFirst();
+        }
+        unsent.add(event);
+    }
+
+    private void store(StoredEvent event) {
+        events.add(event, System.currentTimeMillis());
+        if (event.kind() == ClusterEvent.Kind.MOVE) {
+            moves++;
+            failedMoves += event.result() == ClusterEvent.Result.DONE ? 0 : 1;
+        }
+    }
+
+    private void receive(News news) {
+        news.events.forEach(this::store);
+        for (Loss loss : news.losses) {
+            if (losses.merge(loss)) {
+                membership.clusterState().markChanged();
+            }
+        }
+    }
+
+    private void tick() {
+        long now = System.currentTimeMillis();
+        SiteView site = SiteView.of(membership);
+        if (site.archivists().contains(membership.name())) {
+            workAsArchivist(site, now);
+        } else {
+            deathWatch.clear();
+        }
+        sendEvents(site);
+        if (ticks % TICKS_PER_GOSSIP == 0) {
+            gossipLosses(site);
+        }
+        losses.save();
+        if (ticks++ % TICKS_PER_CLEANUP == 0) {
+            events.removeOld(now);
+            samples.removeOld(now);
+            snapshots.removeOld(now);
+        }
+    }
+
+    private void workAsArchivist(SiteView figures, long now) {
+        boolean knowsSite = knowsSite(figures);
+        if (knowsSite) {
+            membership.requestForArchive(SampleLog.INTERVAL, figures.members().size() <= SiteView.SMALL_SITE);
+        }
+        List<MemberTable.Row<NodeReport>> rows = membership.rowsWithArguments();
+        SiteView site = SiteView.of(membership, rows);
+        Map<String, Loss> known = losses.all();
+        publish(lossReview.update(site, deathWatch.update(site, known, monotonicMillis()), known, now));
+        if (knowsSite && Math.abs(now - sampledAtMillis) >= SampleLog.INTERVAL.toMillis() && !deathWatch.isIsolated()) {
+            sampledAtMillis = now;
+            samples.add(site.presentNodes().map(MemberTable.Row::report).toList(), moves, failedMoves, now);
+            moves = 0;
+            failedMoves = 0;
+            if (snapshots.isDue(now)) {
+                snapshots.add(StoredSnapshot.of(
+                        now,
+                        rows,
+                        membership.clusterState()::automationOf,
+                        losses.shown(),
+                        membership.policy().snapshot()));
+            }
+        }
+    }
+
+    /** A node that has just started has news of only a few members, and would choose the wrong archivists. */
+    private boolean knowsSite(SiteView site) {
+        return site.inView().size() >= 0.9 * membership.controlPlane().groupSize();
+    }
+
+    /** Sends copies of this node's events to the archivists. The events wait while no other archivist is known. */
+    private void sendEvents(SiteView site) {
+        if (!unsent.isEmpty() && site.archivists().size() > 1 && site.hearsAnotherMember() && knowsSite(site)) {
+            unsent.stream()
+                    .gather(Gatherers.windowFixed(EVENTS_PER_MESSAGE))
+                    .forEach(batch -> send(site.archivists(), batch, List.of()));
+            unsent.clear();
+        }
+    }
+
+    /** Sends some losses to one random node, which may have been away when they changed. */
+    private void gossipLosses(SiteView site) {
+        List<Loss> all = new ArrayList<>(losses.all().values());
+        if (!all.isEmpty()) {
+            List<String> nodes = new ArrayList<>(site.nodesWithArchive());
+            nodes.remove(membership.name());
+            Collections.shuffle(nodes);
+            Collections.shuffle(all);
+            all.stream()
+                    .limit(LOSSES_PER_GOSSIP)
+                    .forEach(loss -> send(nodes.stream().limit(1).toList(), List.of(), List.of(loss)));
+        }
+    }
+
+    private void send(List<String> nodes, List<StoredEvent> someEvents, List<Loss> someLosses) {
+        List<String> others =
+                nodes.stream().filter(node -> !node.equals(membership.name())).toList();
+        membership.controlPlane().sendArchiveNews(others, new ControlMessage.ArchiveNews(pack(someEvents, someLosses)));
+    }
+
+    /** Packs news for one message. Shortens the command lines of lost programs if they do not fit. */
+    static String pack(List<StoredEvent> someEvents, List<Loss> someLosses) {
+        String packed = PackedJson.pack(new News(someEvents, someLosses));
+        return packed.length() <= ArchiveServer.PAGE_CHARS
+                ? packed
+                : PackedJson.pack(new News(
+                        someEvents,
+                        someLosses.stream()
+                                .map(loss -> loss.map(program ->
+                                        Optional.of(program.withCommand(PlainText.shortened(program.command(), 24)))))
+                                .toList()));
+    }
+
+    private static long monotonicMillis() {
+        return System.nanoTime() / 1_000_000;
+    }
+
+    /** Records the stop of this node. Waits at most 2 s for the disk. */
+    @Override
+    public void close() {
+        submit(() -> {
+            stopped = true;
+            ownEvents.nodeChanged("has stopped", System.currentTimeMillis());
+            losses.save();
+        });
+        try {
+            if (!thread.join(STOP_TIMEOUT)) {
+                thread.interrupt();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

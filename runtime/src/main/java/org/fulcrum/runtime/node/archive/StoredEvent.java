@@ -1,0 +1,128 @@
+package org.fulcrum.runtime.node.archive;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.node.membership.Visibility;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event as nodes store and exchange it. The names of the components are the keys of the stored format.
+ *
+ * @param id the same in all copies of the event, also if several nodes have noticed it
+ * @param withdrawn true if the event with this id has turned out to be wrong
+ * @param offsetSeconds offset from UTC on the node that recorded the event
+ * @param program the program that the event is about
+ */
+record StoredEvent(
+        String id,
+        boolean withdrawn,
+        long timeMillis,
+        int offsetSeconds,
+        ClusterEvent.Kind kind,
+        String node,
+        String to,
+        @Nullable StoredProgram program,
+        String askedBy,
+        boolean automatic,
+        String reason,
+        ClusterEvent.Result result,
+        String detail) {
+
+    private static final int MAX_TEXT_CHARS = 400;
+
+    StoredEvent {
+        PackedJson.requireFields(id, kind, node, result, ZoneOffset.ofTotalSeconds(offsetSeconds));
+        to = PlainText.shortened(to, MAX_TEXT_CHARS);
+        askedBy = PlainText.shortened(askedBy, MAX_TEXT_CHARS);
+        reason = PlainText.shortened(reason, MAX_TEXT_CHARS);
+        detail = PlainText.shortened(detail, MAX_TEXT_CHARS);
+    }
+
+    /** Returns an event that nobody has asked for. */
+    static StoredEvent of(
+            String id,
+            long timeMillis,
+            ClusterEvent.Kind kind,
+            String node,
+            ClusterEvent.Result result,
+            String detail) {
+        int offset = ZoneId.systemDefault()
+                .getRules()
+                .getOffset(Instant.ofEpochMilli(timeMillis))
+                .getTotalSeconds();
+        return new StoredEvent(id, false, timeMillis, offset, kind, node, "", null, "", false, "", result, detail);
+    }
+
+    StoredEvent about(@Nullable StoredProgram other, String target) {
+        return new StoredEvent(
+                id,
+                withdrawn,
+                timeMillis,
+                offsetSeconds,
+                kind,
+                node,
+                target,
+                other,
+                askedBy,
+                automatic,
+                reason,
+                result,
+                detail);
+    }
+
+    StoredEvent orderedBy(String asker, boolean isNode, String why) {
+        return new StoredEvent(
+                id, withdrawn, timeMillis, offsetSeconds, kind, node, to, program, asker, isNode, why, result, detail);
+    }
+
+    StoredEvent asWithdrawal() {
+        return new StoredEvent(
+                id,
+                true,
+                timeMillis,
+                offsetSeconds,
+                kind,
+                node,
+                to,
+                program,
+                askedBy,
+                automatic,
+                reason,
+                result,
+                detail);
+    }
+
+    /**
+     * Returns the part that a reader may see. As in the audit log, only operators see who moved the programs of others.
+     */
+    Optional<StoredEvent> visibleTo(Visibility view) {
+        StoredProgram subject = program;
+        if (subject == null) {
+            return Optional.of(this);
+        }
+        boolean seesAsker = automatic || !reason.isEmpty() || view.reader().seesArgumentsOf(subject.uid());
+        return subject.visibleTo(view)
+                .map(visible -> about(visible, to).orderedBy(seesAsker ? askedBy : "", automatic, reason));
+    }
+
+    ClusterEvent toEvent() {
+        Optional<StoredProgram> subject = Optional.ofNullable(program);
+        return new ClusterEvent(
+                Instant.ofEpochMilli(timeMillis).atOffset(ZoneOffset.ofTotalSeconds(offsetSeconds)),
+                kind,
+                node,
+                to,
+                subject.map(StoredProgram::key),
+                subject.map(StoredProgram::command).orElse(""),
+                subject.map(StoredProgram::user).orElse(""),
+                askedBy,
+                automatic,
+                reason,
+                result,
+                detail);
+    }
+}

@@ -1,0 +1,206 @@
+package org.fulcrum.runtime.node.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.cluster.HomeReport;
+import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.Reports;
+import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.junit.jupiter.api.Test;
+
+/** Deaths and losses as the archivist n1 sees them, under virtual time. */
+class LossReviewTest {
+
+    private final Map<String, NodeReport> reports = new TreeMap<>();
+    private final Map<String, Long> silentSince = new HashMap<>();
+    private final Set<String> left = new HashSet<>();
+    private final Map<String, Loss> losses = new HashMap<>();
+    private final List<StoredEvent> events = new ArrayList<>();
+    private long now = 1_000_000;
+    private final DeathWatch watch = new DeathWatch((name, incarnation) -> left.contains(name), now);
+    private final LossReview review = new LossReview((name, incarnation) -> left.contains(name), events::add);
+
+    /** The program n1:1 runs on n2, and the program n2:2 on n3. */
+    LossReviewTest() {
+        report("n1", 1, 1, away("n2", 1));
+        report("n2", 1, 1, away("n3", 2));
+        report("n3", 1, 1);
+        pass(15);
+    }
+
+    private static HomeReport away(String host, int pid) {
+        return Reports.home(host, pid)
+                .residency(Residency.AWAY)
+                .aliveMillis(900_000)
+                .build();
+    }
+
+    private static HomeReport lost(String host, int pid) {
+        return Reports.home(host, pid).residency(Residency.LOST).build();
+    }
+
+    private void report(String node, long incarnation, long sequence, HomeReport... homes) {
+        reports.put(
+                node,
+                Reports.node(node)
+                        .incarnation(incarnation)
+                        .sequence(sequence)
+                        .homes(List.of(homes))
+                        .build());
+        silentSince.remove(node);
+    }
+
+    private void silence(String... nodes) {
+        Arrays.stream(nodes).forEach(node -> silentSince.put(node, now));
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            now += 1000;
+            List<MemberTable.Row<NodeReport>> rows = reports.values().stream()
+                    .map(report -> new MemberTable.Row<>(
+                            report.name(), report, now - silentSince.getOrDefault(report.name(), now)))
+                    .filter(row -> row.ageMillis() <= 60_000)
+                    .toList();
+            Set<String> inView = rows.stream()
+                    .filter(row -> row.ageMillis() < 2000)
+                    .map(MemberTable.Row::name)
+                    .collect(Collectors.toSet());
+            SiteView site = new SiteView("n1", rows, inView, Set.of());
+            review.update(site, watch.update(site, losses, now), losses, now)
+                    .forEach(loss -> losses.put(loss.node(), loss));
+        }
+    }
+
+    private List<String> shown() {
+        return losses.values().stream()
+                .filter(Loss::isShown)
+                .map(Loss::toNodeLoss)
+                .map(loss -> loss.node()
+                        + (loss.back() ? " back " : " dead ")
+                        + loss.programs().stream().map(NodeLoss.Program::key).toList())
+                .toList();
+    }
+
+    private List<String> listedEvents() {
+        return EventLog.merge(events, List.of(), false).events().stream()
+                .map(event -> event.kind().word() + " "
+                        + event.process().map(ProcessKey::toString).orElse(event.node()))
+                .toList();
+    }
+
+    @Test
+    void deadNodeLosesGuestsAndOwnProgramsAfterEightSeconds() {
+        silence("n2");
+        pass(7);
+        assertEquals(List.of(), shown());
+        pass(1);
+        assertEquals(List.of("n2 dead [n1:1, n2:2]"), shown());
+        assertEquals(List.of("death n2", "loss n1:1", "loss n2:2"), listedEvents());
+    }
+
+    @Test
+    void lossOutlivesTheReportsAboutIt() {
+        silence("n2");
+        report("n1", 1, 2, lost("n2", 1));
+        pass(300);
+        report("n1", 1, 3);
+        pass(10);
+        assertEquals(List.of("n2 dead [n1:1, n2:2]"), shown());
+    }
+
+    @Test
+    void farewellIsNoDeathEvenIfItComesLate() {
+        left.add("n3");
+        silence("n3");
+        pass(20);
+        assertEquals(List.of(), events);
+        silence("n2");
+        pass(20);
+        left.add("n2");
+        pass(1);
+        assertEquals(List.of(), shown());
+        assertEquals(List.of(), listedEvents());
+    }
+
+    @Test
+    void healedPartitionLeavesNoLoss() {
+        silence("n2");
+        pass(20);
+        report("n2", 1, 30);
+        pass(1);
+        assertEquals(List.of(), shown());
+        assertEquals(List.of("death n2", "node n2"), listedEvents());
+        silence("n2");
+        pass(10);
+        assertEquals(List.of("n2 dead [n1:1]"), shown());
+    }
+
+    @Test
+    void recoveredProgramIsNoLongerLost() {
+        silence("n2");
+        pass(20);
+        report("n1", 1, 2, lost("n2", 1));
+        report("n2", now, 1, away("n3", 2));
+        pass(1);
+        assertEquals(List.of("n2 back [n1:1]"), shown());
+        assertFalse(listedEvents().contains("loss n2:2"));
+    }
+
+    @Test
+    void newProgramWithTheSamePidIsNoSurvivor() {
+        silence("n2");
+        pass(40);
+        report("n1", 1, 2, lost("n2", 1));
+        report("n2", now, 1, Reports.home("n2", 2).aliveMillis(1000).build());
+        pass(1);
+        assertEquals(List.of("n2 back [n1:1, n2:2]"), shown());
+    }
+
+    @Test
+    void quickRestartLosesOnlyGuests() {
+        report("n1", 1, 2, lost("n2", 1));
+        report("n2", now, 1);
+        pass(1);
+        assertEquals(List.of("n2 back [n1:1]"), shown());
+        assertEquals(List.of("death n2"), listedEvents());
+    }
+
+    @Test
+    void nodeThatHearsNobodyDeclaresOnlyThoseDeadThatStayAway() {
+        silence("n2", "n3");
+        pass(120);
+        report("n2", 1, 200, away("n3", 2));
+        pass(25);
+        assertEquals(List.of(), shown());
+        pass(10);
+        assertEquals(List.of("n3 dead [n2:2]"), shown());
+    }
+
+    @Test
+    void dismissedDeathIsNotDeclaredAgain() {
+        silence("n2");
+        pass(10);
+        Loss before = Objects.requireNonNull(losses.get("n2"));
+        losses.put("n2", before.asDismissed());
+        report("n1", 1, 2, lost("n2", 1));
+        pass(20);
+        assertEquals(List.of(), shown());
+        assertTrue(Loss.ORDER.compare(before.asDismissed(), before.revised(true, List.of(), List.of())) > 0);
+    }
+}
