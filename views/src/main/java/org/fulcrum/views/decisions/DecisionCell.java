@@ -66,7 +66,9 @@ final class DecisionCell extends ListCell<Row> {
     }
 
     private HBox row() {
-        VBox description = new VBox(2, new HBox(10, program, process), cause);
+        HBox name = new HBox(10, program, process);
+        name.setAlignment(Pos.BASELINE_LEFT);
+        VBox description = new VBox(2, name, cause);
         description.setAlignment(Pos.CENTER_LEFT);
         description.setMinWidth(0);
         HBox.setHgrow(description, Priority.ALWAYS);

@@ -32,6 +32,7 @@ final class ProgramTable extends TableView<ProgramRow> {
         setId("drain-programs");
         setItems(rows);
         setFixedCellSize(ROW_HEIGHT);
+        setMinHeight(HEADER_HEIGHT + ROW_HEIGHT);
         setColumnResizePolicy(CONSTRAINED_RESIZE_POLICY_FLEX_LAST_COLUMN);
         TableColumn<ProgramRow, ProgramRow> program = column("Program", 250);
         program.setCellFactory(shownIn -> new ProgramCell());
@@ -64,7 +65,6 @@ final class ProgramTable extends TableView<ProgramRow> {
         ListSync.syncValues(rows, programs, ProgramRow::process);
         double height = HEADER_HEIGHT + ROW_HEIGHT * Math.clamp(programs.size(), MIN_ROWS, MAX_ROWS);
         setPrefHeight(height);
-        setMinHeight(height);
     }
 
     private static final class ProgramCell extends TableCell<ProgramRow, ProgramRow> {

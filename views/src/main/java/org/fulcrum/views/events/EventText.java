@@ -23,9 +23,14 @@ public final class EventText {
     }
 
     /** Returns the short command and the key of the program; empty if the event is about no program. */
-    static String program(ClusterEvent event) {
+    private static String program(ClusterEvent event) {
         String key = event.process().map(process -> PlainText.of(process.toString())).orElse("");
         return event.command().isBlank() ? key : Formats.shortCommand(event.command(), COMMAND_CHARACTERS) + "  " + key;
+    }
+
+    /** Returns the program of an event. For an event about no program, returns what happened. */
+    static String subject(ClusterEvent event) {
+        return event.process().isPresent() ? program(event) : PlainText.of(event.detail());
     }
 
     /** Returns the person or the node that gave the order; empty if nobody did. */
@@ -40,10 +45,15 @@ public final class EventText {
 
     /** Returns what happened, in one short line. */
     public static String summary(ClusterEvent event) {
-        String detail = event.detail().isEmpty()
-                ? event.kind().word() + " " + node(event) + ": " + event.result().word()
-                : PlainText.of(event.detail());
-        return event.command().isBlank() ? detail : Formats.shortCommand(event.command(), 20) + ": " + detail;
+        String what;
+        if (event.kind() == ClusterEvent.Kind.MOVE) {
+            what = node(event) + (event.result() == ClusterEvent.Result.DONE ? "" : " " + event.result().word());
+        } else if (event.kind() == ClusterEvent.Kind.LOSS) {
+            what = "lost";
+        } else {
+            return event.detail().isEmpty() ? event.kind().word() + " " + node(event) : PlainText.of(event.detail());
+        }
+        return what + ": " + program(event);
     }
 
     /** Returns everything that is known about an event, in two lines. */

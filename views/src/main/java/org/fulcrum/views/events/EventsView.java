@@ -96,7 +96,7 @@ public final class EventsView extends VBox implements Screen {
                 .setMaxWidth(230);
         table.addColumn("Kind", 62, event -> event.kind().word());
         table.addColumn("Node", 110, EventText::node);
-        table.addWideColumn("Program", 170, EventText::program);
+        table.addWideColumn("Program or event", 170, EventText::subject);
         table.addColumn("Asked by", 124, EventText::askedBy);
         table.addWideColumn("Reason", 170, EventText::reason);
         table.addColumn("Result", 72, event -> event.result().word());

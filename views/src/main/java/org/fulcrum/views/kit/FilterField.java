@@ -11,6 +11,7 @@ public final class FilterField extends CustomTextField {
     /** Creates an empty field for a table. */
     public FilterField(String id, String prompt, SteadyTable<?> table) {
         setId(id);
+        getStyleClass().add("filter-field");
         setLeft(new FontIcon(Feather.SEARCH));
         setPromptText(prompt);
         setAccessibleText("filter");

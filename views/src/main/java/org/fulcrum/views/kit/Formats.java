@@ -1,5 +1,6 @@
 package org.fulcrum.views.kit;
 
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -94,7 +95,7 @@ public final class Formats {
     public static String percent(double percent) {
         return percent < 0 || Double.isNaN(percent)
                 ? UNKNOWN
-                : String.format(Locale.ROOT, percent < 9.95 ? "%.1f %%" : "%.0f %%", percent);
+                : fixed(percent, percent < 9.95 ? 1 : 0) + " %";
     }
 
     /** Formats the load of a node, in runnable threads per processor. */
@@ -104,7 +105,11 @@ public final class Formats {
 
     /** Formats a count with commas between thousands. */
     public static String count(long count) {
-        return String.format(Locale.ROOT, "%,d", count);
+        StringBuilder text = new StringBuilder(Long.toString(count));
+        for (int at = text.length() - 3; at > (count < 0 ? 1 : 0); at -= 3) {
+            text.insert(at, ',');
+        }
+        return text.toString();
     }
 
     /** Formats a count and its noun. Adds an "s" to the noun, unless the count is 1. */
@@ -271,6 +276,11 @@ public final class Formats {
     }
 
     private static String digits(double value) {
-        return String.format(Locale.ROOT, value < 9.995 ? "%.2f" : value < 99.95 ? "%.1f" : "%.0f", value);
+        return fixed(value, value < 9.995 ? 2 : value < 99.95 ? 1 : 0);
+    }
+
+    /** Rounds a number. Tables call this for each visible cell, where {@link String#format} would be too slow. */
+    private static String fixed(double value, int decimals) {
+        return BigDecimal.valueOf(Math.round(value * Math.pow(10, decimals)), decimals).toPlainString();
     }
 }

@@ -9,7 +9,9 @@ import java.util.WeakHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import javafx.collections.ListChangeListener;
+import javafx.scene.control.Skin;
 import javafx.collections.ObservableListBase;
 import javafx.css.PseudoClass;
 import javafx.scene.Node;
@@ -35,6 +37,11 @@ public final class SteadyTable<T> extends TableView<T> {
 
     /** Property in which JavaFX stores the row where a selection with Shift begins. */
     private static final String ANCHOR = "anchor";
+
+    /** Pseudo-classes for the colours of home nodes. A change of a style class would match all CSS rules again. */
+    private static final List<PseudoClass> HOME_COLOURS = IntStream.range(0, HomePalette.SIZE)
+            .mapToObj(colour -> PseudoClass.getPseudoClass("home-" + colour))
+            .toList();
 
     private final Items items = new Items();
     private final Set<Redrawable> parts = Collections.newSetFromMap(new WeakHashMap<>());
@@ -75,14 +82,7 @@ public final class SteadyTable<T> extends TableView<T> {
 
     /** Adds a column of short text. */
     public TableColumn<T, String> addColumn(String name, double width, Function<T, String> text) {
-        return addCells(name, width, () -> new RowCell((cell, row) -> setText(cell, text.apply(row))));
-    }
-
-    /** Sets a text only if the text differs. JavaFX would lay out the cell again also for an equal text. */
-    private static void setText(TableCell<?, ?> cell, String text) {
-        if (!text.equals(cell.getText())) {
-            cell.setText(text);
-        }
+        return addCells(name, width, () -> new RowCell((cell, row) -> cell.setText(text.apply(row))));
     }
 
     /** Adds a column of numbers. */
@@ -94,20 +94,23 @@ public final class SteadyTable<T> extends TableView<T> {
 
     /** Adds a column with the coloured name of a home node. */
     public TableColumn<T, String> addHomeColumn(double width, HomePalette palette, Function<T, String> home) {
-        return addCells("Home", width, () -> {
-            HomeBadge badge = new HomeBadge(palette);
-            return new RowCell((cell, row) -> {
-                badge.show(home.apply(row));
-                cell.setGraphic(badge);
-            });
-        });
+        TableColumn<T, String> column = addCells("Home", width, () -> new RowCell((cell, row) -> {
+            String name = home.apply(row);
+            cell.setText(name);
+            int colour = palette.colourNumber(name);
+            for (int i = 0; i < HOME_COLOURS.size(); i++) {
+                cell.pseudoClassStateChanged(HOME_COLOURS.get(i), i == colour);
+            }
+        }));
+        column.getStyleClass().add("home-column");
+        return column;
     }
 
     private TableColumn<T, String> addCells(String name, double width, Supplier<RowCell> cells) {
         TableColumn<T, String> column = new TableColumn<>(name);
         column.setCellFactory(owner -> register(cells.get()));
         column.setMinWidth(width);
-        column.setPrefWidth(width);
+        column.setPrefWidth(1.3 * width);
         column.setMaxWidth(2 * width);
         column.setSortable(false);
         getColumns().add(column);
@@ -285,6 +288,11 @@ public final class SteadyTable<T> extends TableView<T> {
         }
 
         @Override
+        protected Skin<?> createDefaultSkin() {
+            return new SingleLineCellSkin<>(this);
+        }
+
+        @Override
         public void updateIndex(int index) {
             super.updateIndex(index);
             redraw();
@@ -293,11 +301,10 @@ public final class SteadyTable<T> extends TableView<T> {
         @Override
         public void redraw() {
             T row = rowAt(getIndex());
-            if (row == null) {
-                setText(null);
-                setGraphic(null);
-            } else {
+            if (row != null) {
                 draw.accept(this, row);
+            } else if (getIndex() >= 0) { // JavaFX gives a cell the index -1 shortly before it uses the cell again
+                setText("");
             }
         }
     }

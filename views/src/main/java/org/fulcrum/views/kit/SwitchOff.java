@@ -13,18 +13,19 @@ public final class SwitchOff {
 
     /** Returns true only if fresh and complete information shows that no program needs the node. */
     public static boolean isSafe(SnapshotIndex cluster, String node) {
-        return cluster.isDead(node) || objection(cluster, node).isEmpty();
+        return objection(cluster, node).isEmpty();
     }
 
     /** Returns the answer with its cause, such as {@code safe to switch off: no, 2 programs elsewhere need it}. */
     public static String text(SnapshotIndex cluster, String node) {
-        if (cluster.isDead(node)) {
-            return PREFIX + "yes, the node is dead";
-        }
         return PREFIX + objection(cluster, node).orElse("yes");
     }
 
     private static Optional<String> objection(SnapshotIndex cluster, String name) {
+        if (cluster.isDead(name)) {
+            // Only the network may have failed, so programs may still run on the machine.
+            return Optional.of("unknown, the node does not answer");
+        }
         NodeSnapshot node = cluster.node(name).orElse(null);
         if (node == null) {
             return Optional.of("unknown, the node is not in the cluster");

@@ -51,7 +51,7 @@ final class HourCharts extends HBox {
     /** Shows the current figures beside the titles. */
     void showNow(Optional<NodeSnapshot> report) {
         processors.current.setText(
-                report.map(node -> number(node.demand()) + " of " + number(node.cpuCount()) + " wanted")
+                report.map(node -> number(node.demand()) + " wanted of " + number(node.cpuCount()))
                         .orElse(""));
         memory.current.setText(report.map(node ->
                         Formats.bytesOf(node.memoryTotalBytes() - node.memoryAvailableBytes(), node.memoryTotalBytes()))

@@ -76,7 +76,7 @@ record NodeStatus(SnapshotIndex cluster, String name) {
             }
             NodeAvailability availability = node.availability();
             sentences.add(
-                    availability.isOpen() ? "Takes programs." : "Is " + Formats.order(availability, zone) + ".");
+                    availability.isOpen() ? name + " takes programs." : name + " is " + Formats.order(availability, zone) + ".");
             if (!availability.stuck().isEmpty()) {
                 sentences.add(Formats.quantity(availability.stuck().size(), "program") + " could not leave so far.");
             }

@@ -92,8 +92,8 @@ public final class NodeView extends HBox implements Screen {
         eventNote.setWrapText(true);
         events.setAccessibleText("events of the node");
         events.setPlaceholder(eventNote);
-        events.addColumn("Time", 108, event -> Formats.timeOfDay(event.time().toInstant(), clock.getZone()))
-                .setMaxWidth(130);
+        events.addColumn("Time", 112, event -> Formats.timeOfDay(event.time().toInstant(), clock.getZone()))
+                .setMaxWidth(116);
         events.addWideColumn("Event", 100, EventText::summary);
         VBox.setVgrow(events, Priority.ALWAYS);
         HBox head = new HBox(Controls.label("section-title", "Events of the last hour"));

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * closes, the keyboard focus returns to its previous place.
  */
 public final class PlanLayer extends StackPane {
+    /** Min distance between the pane and the upper and lower edge, in pixels. */
+    private static final double MARGIN = 8;
+
     private final PlanModel model;
     private final PlanController controller;
     private final PlanView view;
@@ -30,6 +33,7 @@ public final class PlanLayer extends StackPane {
         pane.setInTransitionFactory(null);
         pane.setOutTransitionFactory(null);
         pane.displayProperty().subscribe(this::displayChanged);
+        heightProperty().subscribe(height -> view.limitHeight(height.doubleValue() - 2 * MARGIN));
         getChildren().add(pane);
         model.onChange(this::render);
     }

@@ -25,6 +25,7 @@ public abstract class PlanView extends VBox {
     private final PlanController controller;
     private final Label title;
     private final AgeLabel age = new AgeLabel();
+    private double heightLimit = Double.MAX_VALUE;
 
     /** One sentence about the state of the node or site. */
     protected final Label headline;
@@ -84,6 +85,18 @@ public abstract class PlanView extends VBox {
         addEventFilter(KeyEvent.KEY_PRESSED, this::closeOnEscape);
         getChildren().addAll(parts);
         Controls.collapseWhenHidden(age, note, progress, error, revert, confirm);
+    }
+
+    /** Limits the height, so that the buttons stay visible in a small window. A table in the pane shrinks instead. */
+    final void limitHeight(double limit) {
+        heightLimit = limit;
+        requestLayout();
+    }
+
+    @Override
+    protected final double computePrefHeight(double width) {
+        double fixedWidth = getPrefWidth();
+        return Math.max(super.computeMinHeight(fixedWidth), Math.min(heightLimit, super.computePrefHeight(fixedWidth)));
     }
 
     /** Closes the pane on Escape. This is an event filter, because a text field in the pane would consume the key. */

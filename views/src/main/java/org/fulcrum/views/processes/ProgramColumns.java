@@ -20,7 +20,10 @@ import org.fulcrum.views.kit.SteadyTable;
 /** The columns of the table of programs, and the order that the user has chosen with them. */
 final class ProgramColumns {
     /** Min width of a table that shows all columns, in pixels. */
-    private static final double WIDE = 1180;
+    private static final double WIDE = 1500;
+
+    /** Min width of a table that shows the class of programs, in pixels. */
+    private static final double MEDIUM = 1000;
 
     private final SteadyTable<ProgramEntry> table;
     private final Map<TableColumn<ProgramEntry, ?>, Comparator<ProgramEntry>> orders = new HashMap<>();
@@ -28,23 +31,25 @@ final class ProgramColumns {
     /** Adds the columns to a table. */
     ProgramColumns(SteadyTable<ProgramEntry> table, HomePalette palette) {
         this.table = table;
-        sortable(table.addWideColumn("Program", 150, ProgramEntry::name), Comparator.comparing(ProgramEntry::name));
-        sortable(table.addHomeColumn(72, palette, p -> p.key().home()), ProgramListing.BY_HOME);
+        sortable(table.addWideColumn("Program", 170, ProgramEntry::name), Comparator.comparing(ProgramEntry::name));
+        sortable(table.addHomeColumn(64, palette, p -> p.key().home()), ProgramListing.BY_HOME);
         sortable(
                 table.addNumberColumn("PID", 72, p -> Integer.toString(p.key().pid())),
                 Comparator.comparingInt(p -> p.key().pid()));
         sortable(
-                table.addColumn("Runs on", 84, ProgramEntry::node),
+                table.addColumn("Runs on", 76, ProgramEntry::node),
                 Comparator.comparing(ProgramEntry::node, NameOrder.INSTANCE));
         text("State", 78, ProgramEntry::state);
-        text("User", 66, p -> PlainText.of(p.user()));
+        text("User", 60, p -> PlainText.of(p.user()));
         number("CPU", 62, p -> Formats.percent(p.cpuPercent()), p -> asShown(p.cpuPercent()));
-        number("Memory", 84, p -> Formats.bytes(p.residentBytes()), p -> (double) p.residentBytes());
+        number("Memory", 78, p -> Formats.bytes(p.residentBytes()), p -> (double) p.residentBytes());
         List<TableColumn<ProgramEntry, String>> details = List.of(
                 number("Threads", 80, p -> Formats.count(p.threads()), ProcessSnapshot::threads),
                 number("Moves", 70, p -> Formats.count(p.moves()), ProcessSnapshot::moves),
-                number("Calls home", 100, p -> Formats.count(p.forwardedCalls()), p -> (double) p.forwardedCalls()),
-                text("Class", 170, entry -> entry.figure(p -> terms(p.terms()))));
+                number("Calls home", 100, p -> Formats.count(p.forwardedCalls()), p -> (double) p.forwardedCalls()));
+        text("Class", 160, entry -> entry.figure(p -> terms(p.terms())))
+                .visibleProperty()
+                .bind(table.widthProperty().greaterThanOrEqualTo(MEDIUM));
         table.widthProperty()
                 .subscribe(width -> details.forEach(column -> column.setVisible(width.doubleValue() >= WIDE)));
     }

@@ -105,6 +105,7 @@ class FormatsTest {
     @Test
     void quantitiesHaveThousandsSeparatorsAndNouns() {
         assertEquals("48,213 calls", Formats.quantity(48_213, "call"));
+        assertEquals("-123,456,789", Formats.count(-123_456_789));
         assertEquals("1 guest", Formats.quantity(1, "guest"));
     }
 

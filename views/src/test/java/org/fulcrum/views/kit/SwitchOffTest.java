@@ -35,6 +35,7 @@ class SwitchOffTest {
         assertAnswer("no, 2 programs run here", with(new NodeBuilder("n1").guests(2)));
         assertAnswer("no, 3 unlisted programs need it", with(new NodeBuilder("n1").omittedProcesses(3)));
         assertAnswer("unknown, its last report is 12 s old", with(new NodeBuilder("n1").ageMillis(12_000)));
+        assertAnswer("unknown, the node does not answer", new ClusterBuilder().losses(Samples.death("n1")));
         assertAnswer("unknown, the node is not in the cluster", with(new NodeBuilder("n2")));
         assertAnswer("unknown, ask in site b", with(new NodeBuilder("n1").site("b")).sites(Samples.localSite("a")));
     }
