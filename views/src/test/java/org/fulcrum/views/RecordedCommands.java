@@ -1,10 +1,10 @@
 package org.fulcrum.views;
 
+import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.fulcrum.runtime.api.Destination;
-import java.util.List;
-import org.fulcrum.views.kit.NodeCommands;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.views.kit.NodeCommands;
 import org.fulcrum.views.kit.ProgramCommands;
 
 /** Records the commands of a screen as text. A program counts as moving once its move has been ordered. */

@@ -1,19 +1,19 @@
 package org.fulcrum.views;
 
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.fulcrum.runtime.api.EventList;
-import java.time.Instant;
-import java.util.List;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
-import java.util.Optional;
 import org.fulcrum.runtime.api.ProcessKey;
-import java.time.ZoneOffset;
 
 /** An archive for tests. Answers requests for events at once; the test answers requests for samples. */
 public final class ScriptedArchive implements Archive {

@@ -38,7 +38,8 @@ public final class ScriptedOperator implements Operator {
     public record SiteRequest(String site, SiteOrder order, CompletableFuture<PolicySnapshot> answer) {}
 
     /** A request to change the terms of a process. */
-    public record TermsRequest(ProcessKey process, ProcessTerms.Change change, CompletableFuture<ProcessTerms> answer) {}
+    public record TermsRequest(
+            ProcessKey process, ProcessTerms.Change change, CompletableFuture<ProcessTerms> answer) {}
 
     public final List<TermsRequest> termsRequests = Collections.synchronizedList(new ArrayList<>());
     public final List<NodeRequest> nodeRequests = Collections.synchronizedList(new ArrayList<>());

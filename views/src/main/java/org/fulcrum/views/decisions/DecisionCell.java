@@ -1,7 +1,7 @@
 package org.fulcrum.views.decisions;
 
-import javafx.css.PseudoClass;
 import java.util.function.Consumer;
+import javafx.css.PseudoClass;
 import javafx.geometry.Insets;
 import javafx.geometry.Pos;
 import javafx.scene.control.Button;
@@ -13,7 +13,6 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.Region;
 import javafx.scene.layout.StackPane;
 import javafx.scene.layout.VBox;
-import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.decisions.DecisionsModel.Row;
 import org.fulcrum.views.kit.Controls;
 import org.jspecify.annotations.Nullable;

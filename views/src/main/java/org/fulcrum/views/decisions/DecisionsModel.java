@@ -1,20 +1,15 @@
 package org.fulcrum.views.decisions;
 
-import org.fulcrum.views.kit.AutomationText;
-import org.fulcrum.views.kit.ProgramCommands;
-import org.fulcrum.views.kit.SnapshotIndex;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.views.kit.AutomationText;
 import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.NameOrder;
+import org.fulcrum.views.kit.ProgramCommands;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the shown recommendations to rows of text. Does not use JavaFX. */
@@ -108,9 +103,7 @@ final class DecisionsModel {
     }
 
     private static String gain(double seconds) {
-        return seconds < 0
-                ? "helps other programs"
-                : "saves about " + Formats.millis(seconds * MILLIS_PER_SECOND);
+        return seconds < 0 ? "helps other programs" : "saves about " + Formats.millis(seconds * MILLIS_PER_SECOND);
     }
 
     /** Returns a sentence with the level of automation that nodes report; empty before the first snapshot. */

@@ -1,9 +1,5 @@
 package org.fulcrum.views.decisions;
 
-import org.fulcrum.views.kit.Notice;
-import org.fulcrum.views.kit.ProgramCommands;
-import org.fulcrum.views.kit.Screen;
-import org.fulcrum.views.kit.SnapshotIndex;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,12 +12,14 @@ import javafx.scene.input.KeyEvent;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
-import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.decisions.DecisionsModel.Row;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.ListSync;
+import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.ProgramCommands;
+import org.fulcrum.views.kit.Screen;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /** List of recommended moves. Enter or the Apply button orders a move. Space shows or hides its reasons. */
@@ -100,7 +98,10 @@ public final class DecisionsView extends VBox implements Screen {
     private void render() {
         List<Row> latest = model.rows();
         Row selected = list.getSelectionModel().getSelectedItem();
-        if (rows.stream().map(Row::key).toList().equals(latest.stream().map(Row::key).toList())) {
+        if (rows.stream()
+                .map(Row::key)
+                .toList()
+                .equals(latest.stream().map(Row::key).toList())) {
             ListSync.syncValues(rows, latest, Row::key);
         } else {
             rows.setAll(latest);

@@ -78,7 +78,8 @@ public final class SteadyRecommendations {
                         .process(offer.process())
                         .map(ProcessSnapshot::command)
                         .orElse("");
-                double demand = latest.node(offer.to()).map(NodeSnapshot::demand).orElse(0.0);
+                double demand =
+                        latest.node(offer.to()).map(NodeSnapshot::demand).orElse(0.0);
                 entries.put(offer.process(), new Entry(offer, now, command, demand));
                 changed = true;
             }

@@ -1,13 +1,12 @@
 package org.fulcrum.views.drain;
 
 import java.util.concurrent.Executor;
-import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.views.kit.Answer;
 import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.Notice;
 import org.fulcrum.views.kit.NodeCommands;
+import org.fulcrum.views.kit.Notice;
 import org.fulcrum.views.plan.PlanController;
 
 /**

@@ -1,13 +1,12 @@
 package org.fulcrum.views.drain;
 
-import org.fulcrum.views.kit.SwitchOff;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeSnapshot;
-import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.views.kit.SwitchOff;
 import org.fulcrum.views.plan.PlanModel;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +81,9 @@ public final class DrainModel extends PlanModel {
 
     /** Returns what the pane shows now. */
     public DrainStage stage() {
-        if (subject().flatMap(name -> index().filter(cluster -> cluster.isDead(name))).isPresent()) {
+        if (subject()
+                .flatMap(name -> index().filter(cluster -> cluster.isDead(name)))
+                .isPresent()) {
             return DrainStage.DEAD;
         }
         return nodeSnapshot().isEmpty()
@@ -121,7 +122,8 @@ public final class DrainModel extends PlanModel {
      */
     public long deputies() {
         return subject()
-                .flatMap(name -> index().map(cluster -> cluster.programsAwayFrom(name).size()))
+                .flatMap(name ->
+                        index().map(cluster -> cluster.programsAwayFrom(name).size()))
                 .orElse(0);
     }
 

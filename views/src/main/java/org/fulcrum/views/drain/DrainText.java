@@ -2,7 +2,6 @@ package org.fulcrum.views.drain;
 
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.plan.PlanModel;
 

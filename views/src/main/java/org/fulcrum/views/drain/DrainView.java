@@ -1,7 +1,5 @@
 package org.fulcrum.views.drain;
 
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.SwitchOffLabel;
 import java.time.ZoneId;
 import javafx.geometry.Pos;
 import javafx.scene.control.Button;
@@ -13,6 +11,8 @@ import javafx.scene.layout.Priority;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.views.kit.AvailabilityBadge;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.SwitchOffLabel;
 import org.fulcrum.views.plan.PlanView;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
@@ -126,6 +126,8 @@ public final class DrainView extends PlanView {
         refreshButton.setDisable(model.plan() instanceof PlanRequest.Pending);
         confirm.setText(DrainText.confirmLabel(stage));
         revert.setText(DrainText.acceptLabel(stage));
-        showButtons(stage.asksForReason(), stage != DrainStage.ABSENT && stage != DrainStage.DEAD && !availability.isOpen());
+        showButtons(
+                stage.asksForReason(),
+                stage != DrainStage.ABSENT && stage != DrainStage.DEAD && !availability.isOpen());
     }
 }

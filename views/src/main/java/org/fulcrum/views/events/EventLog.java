@@ -123,8 +123,10 @@ public final class EventLog {
             return cut;
         }
         int unnamed = silentNodes.size() - MAX_NAMED_NODES;
-        String names = String.join(", ", silentNodes.stream().limit(MAX_NAMED_NODES).toList())
-                + (unnamed > 0 ? " and " + Formats.count(unnamed) + " more" : "");
-        return PlainText.of("Events may be missing: " + names + " did not answer. " + cut).strip();
+        String names =
+                String.join(", ", silentNodes.stream().limit(MAX_NAMED_NODES).toList())
+                        + (unnamed > 0 ? " and " + Formats.count(unnamed) + " more" : "");
+        return PlainText.of("Events may be missing: " + names + " did not answer. " + cut)
+                .strip();
     }
 }

@@ -24,7 +24,8 @@ public final class EventText {
 
     /** Returns the short command and the key of the program; empty if the event is about no program. */
     private static String program(ClusterEvent event) {
-        String key = event.process().map(process -> PlainText.of(process.toString())).orElse("");
+        String key =
+                event.process().map(process -> PlainText.of(process.toString())).orElse("");
         return event.command().isBlank() ? key : Formats.shortCommand(event.command(), COMMAND_CHARACTERS) + "  " + key;
     }
 
@@ -35,7 +36,8 @@ public final class EventText {
 
     /** Returns the person or the node that gave the order; empty if nobody did. */
     static String askedBy(ClusterEvent event) {
-        return PlainText.of(event.automatic() && !event.askedBy().isEmpty() ? "node " + event.askedBy() : event.askedBy());
+        return PlainText.of(
+                event.automatic() && !event.askedBy().isEmpty() ? "node " + event.askedBy() : event.askedBy());
     }
 
     /** Returns the reason of the order. Reasons that people have typed stay as they are. */
@@ -47,7 +49,10 @@ public final class EventText {
     public static String summary(ClusterEvent event) {
         String what;
         if (event.kind() == ClusterEvent.Kind.MOVE) {
-            what = node(event) + (event.result() == ClusterEvent.Result.DONE ? "" : " " + event.result().word());
+            what = node(event)
+                    + (event.result() == ClusterEvent.Result.DONE
+                            ? ""
+                            : " " + event.result().word());
         } else if (event.kind() == ClusterEvent.Kind.LOSS) {
             what = "lost";
         } else {
@@ -58,7 +63,8 @@ public final class EventText {
 
     /** Returns everything that is known about an event, in two lines. */
     public static String full(ClusterEvent event, ZoneId zone) {
-        return Formats.time(event.time().toInstant(), zone) + "  " + event.kind().word() + " " + node(event) + ", "
+        return Formats.time(event.time().toInstant(), zone) + "  "
+                + event.kind().word() + " " + node(event) + ", "
                 + event.result().word()
                 + (event.detail().isEmpty() ? "" : ": " + PlainText.of(event.detail()))
                 + "\n"

@@ -116,7 +116,8 @@ public final class EventsView extends VBox implements Screen {
         kind.setAccessibleText("kind of events");
         kind.getItems().add(new Option<>("All kinds", Optional.empty()));
         for (ClusterEvent.Kind value : ClusterEvent.Kind.values()) {
-            kind.getItems().add(new Option<>(value.name().charAt(0) + value.word().substring(1), Optional.of(value)));
+            kind.getItems()
+                    .add(new Option<>(value.name().charAt(0) + value.word().substring(1), Optional.of(value)));
         }
         period.setId("event-period");
         period.setAccessibleText("period");
@@ -186,13 +187,15 @@ public final class EventsView extends VBox implements Screen {
                 kind.getValue().value(),
                 clock.instant().minus(period.getValue().value()));
         int current = choice;
-        return () -> new Result(new IndexedRows<>(chosen.apply(events).reversed(), event -> event), events.size(), current);
+        return () ->
+                new Result(new IndexedRows<>(chosen.apply(events).reversed(), event -> event), events.size(), current);
     }
 
     private void showResult(Result result) {
         warning.setText(log.warning());
         if (log.isLoaded()) {
-            placeholder.setText(result.total() == 0 ? "No events in the last 24 hours." : "No event matches the filter.");
+            placeholder.setText(
+                    result.total() == 0 ? "No events in the last 24 hours." : "No event matches the filter.");
         } else if (!log.warning().isEmpty()) {
             placeholder.setText(log.warning());
         }

@@ -93,9 +93,7 @@ public final class Formats {
 
     /** Formats a percentage. A negative value means unknown. */
     public static String percent(double percent) {
-        return percent < 0 || Double.isNaN(percent)
-                ? UNKNOWN
-                : fixed(percent, percent < 9.95 ? 1 : 0) + " %";
+        return percent < 0 || Double.isNaN(percent) ? UNKNOWN : fixed(percent, percent < 9.95 ? 1 : 0) + " %";
     }
 
     /** Formats the load of a node, in runnable threads per processor. */
@@ -281,6 +279,7 @@ public final class Formats {
 
     /** Rounds a number. Tables call this for each visible cell, where {@link String#format} would be too slow. */
     private static String fixed(double value, int decimals) {
-        return BigDecimal.valueOf(Math.round(value * Math.pow(10, decimals)), decimals).toPlainString();
+        return BigDecimal.valueOf(Math.round(value * Math.pow(10, decimals)), decimals)
+                .toPlainString();
     }
 }

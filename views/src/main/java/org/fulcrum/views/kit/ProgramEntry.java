@@ -40,7 +40,8 @@ public record ProgramEntry(
 
     /** Returns all running and lost programs of a cluster. */
     public static List<ProgramEntry> all(SnapshotIndex cluster) {
-        List<ProgramEntry> entries = new ArrayList<>(cluster.snapshot().processes().size());
+        List<ProgramEntry> entries =
+                new ArrayList<>(cluster.snapshot().processes().size());
         for (ProcessSnapshot program : cluster.snapshot().processes()) {
             if (cluster.isLost(program)) {
                 String node = cluster.lostPrograms().getOrDefault(program.key(), program.node());

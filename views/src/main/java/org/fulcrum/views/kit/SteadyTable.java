@@ -11,10 +11,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import javafx.collections.ListChangeListener;
-import javafx.scene.control.Skin;
 import javafx.collections.ObservableListBase;
 import javafx.css.PseudoClass;
 import javafx.scene.Node;
+import javafx.scene.control.Skin;
 import javafx.scene.control.TableCell;
 import javafx.scene.control.TableColumn;
 import javafx.scene.control.TablePosition;
@@ -94,14 +94,17 @@ public final class SteadyTable<T> extends TableView<T> {
 
     /** Adds a column with the coloured name of a home node. */
     public TableColumn<T, String> addHomeColumn(double width, HomePalette palette, Function<T, String> home) {
-        TableColumn<T, String> column = addCells("Home", width, () -> new RowCell((cell, row) -> {
-            String name = home.apply(row);
-            cell.setText(name);
-            int colour = palette.colourNumber(name);
-            for (int i = 0; i < HOME_COLOURS.size(); i++) {
-                cell.pseudoClassStateChanged(HOME_COLOURS.get(i), i == colour);
-            }
-        }));
+        TableColumn<T, String> column = addCells(
+                "Home",
+                width,
+                () -> new RowCell((cell, row) -> {
+                    String name = home.apply(row);
+                    cell.setText(name);
+                    int colour = palette.colourNumber(name);
+                    for (int i = 0; i < HOME_COLOURS.size(); i++) {
+                        cell.pseudoClassStateChanged(HOME_COLOURS.get(i), i == colour);
+                    }
+                }));
         column.getStyleClass().add("home-column");
         return column;
     }

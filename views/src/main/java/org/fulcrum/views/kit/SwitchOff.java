@@ -37,7 +37,9 @@ public final class SwitchOff {
         if (Freshness.of(node.ageMillis()) != Freshness.FRESH) {
             return Optional.of("unknown, its last report is " + Formats.age(node.ageMillis()) + " old");
         }
-        return LocalSite.contains(cluster, node) ? Optional.empty() : Optional.of("unknown, ask in site " + node.site());
+        return LocalSite.contains(cluster, node)
+                ? Optional.empty()
+                : Optional.of("unknown, ask in site " + node.site());
     }
 
     private static List<String> needs(SnapshotIndex cluster, NodeSnapshot node) {

@@ -48,7 +48,9 @@ record ChartSeries(List<List<Point>> curves) {
         return new ChartSeries(curves);
     }
 
-    /** Returns the position of a time; negative before the last hour. A node's clock may be ahead, which counts as now. */
+    /**
+     * Returns the position of a time; negative before the last hour. A node's clock may be ahead, which counts as now.
+     */
     static double position(Instant time, Instant now) {
         return Math.min(1, 1 - (double) Duration.between(time, now).toMillis() / NodeHistory.PERIOD.toMillis());
     }
@@ -63,12 +65,17 @@ record ChartSeries(List<List<Point>> curves) {
     }
 
     private static double millisBefore(List<NodeSample> samples, int index) {
-        return (double) Duration.between(samples.get(index - 1).time(), samples.get(index).time())
+        return (double) Duration.between(
+                        samples.get(index - 1).time(), samples.get(index).time())
                 .toMillis();
     }
 
     /** Returns the highest value; 0 if there is none. */
     double max() {
-        return curves.stream().flatMap(List::stream).mapToDouble(Point::value).max().orElse(0);
+        return curves.stream()
+                .flatMap(List::stream)
+                .mapToDouble(Point::value)
+                .max()
+                .orElse(0);
     }
 }

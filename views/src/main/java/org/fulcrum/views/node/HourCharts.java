@@ -50,9 +50,8 @@ final class HourCharts extends HBox {
 
     /** Shows the current figures beside the titles. */
     void showNow(Optional<NodeSnapshot> report) {
-        processors.current.setText(
-                report.map(node -> number(node.demand()) + " wanted of " + number(node.cpuCount()))
-                        .orElse(""));
+        processors.current.setText(report.map(node -> number(node.demand()) + " wanted of " + number(node.cpuCount()))
+                .orElse(""));
         memory.current.setText(report.map(node ->
                         Formats.bytesOf(node.memoryTotalBytes() - node.memoryAvailableBytes(), node.memoryTotalBytes()))
                 .orElse(""));
@@ -154,7 +153,8 @@ final class HourCharts extends HBox {
             scale.setVisible(!none);
             empty.setText(none ? note : "");
             start.setText(MINUTE.format(now.minus(NodeHistory.PERIOD).atZone(zone)));
-            middle.setText(MINUTE.format(now.minus(NodeHistory.PERIOD.dividedBy(2)).atZone(zone)));
+            middle.setText(
+                    MINUTE.format(now.minus(NodeHistory.PERIOD.dividedBy(2)).atZone(zone)));
             end.setText(MINUTE.format(now.atZone(zone)) + " " + Formats.zone(now, zone));
         }
     }

@@ -94,7 +94,9 @@ final class NodeHistory {
         return log.events().reversed().stream()
                 .filter(event -> event.node().equals(node)
                         || (event.kind() == ClusterEvent.Kind.MOVE && event.to().equals(node))
-                        || event.process().filter(key -> key.home().equals(node)).isPresent())
+                        || event.process()
+                                .filter(key -> key.home().equals(node))
+                                .isPresent())
                 .filter(event -> !event.time().toInstant().isBefore(since))
                 .toList();
     }

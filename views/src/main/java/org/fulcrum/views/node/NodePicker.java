@@ -29,7 +29,8 @@ final class NodePicker extends VBox {
         table.getStyleClass().add("without-header");
         table.setAccessibleText("nodes");
         table.setPlaceholder(Controls.label("placeholder-text", "No such node"));
-        table.addWideColumn("Node", 60, node -> node.word().isEmpty() ? node.name() : node.name() + "  ·  " + node.word());
+        table.addWideColumn(
+                "Node", 60, node -> node.word().isEmpty() ? node.name() : node.name() + "  ·  " + node.word());
         table.onSelection(() -> table.selectedRows(1).forEach(node -> onChoice.accept(node.name())));
         filter.textProperty().subscribe((before, now) -> render(false));
         filter.setOnAction(event -> table.getSelectionModel().selectFirst());

@@ -35,7 +35,8 @@ final class NodePrograms extends VBox {
         table.getSelectionModel().setSelectionMode(SelectionMode.MULTIPLE);
         table.addWideColumn("Program", 110, ProgramEntry::name);
         table.addHomeColumn(62, palette, program -> program.key().home());
-        table.addNumberColumn("PID", 68, program -> Integer.toString(program.key().pid()));
+        table.addNumberColumn(
+                "PID", 68, program -> Integer.toString(program.key().pid()));
         table.addColumn("State", 76, program -> node == null ? "" : node.role(program));
         table.addNumberColumn("CPU", 58, program -> program.figure(p -> Formats.percent(p.cpuPercent())));
         table.addNumberColumn("Memory", 78, program -> program.figure(p -> Formats.bytes(p.residentBytes())));
@@ -90,6 +91,10 @@ final class NodePrograms extends VBox {
         if (latest.cluster().lostPrograms().containsKey(gone.key())) {
             return new ProgramEntry(gone.key(), gone.node(), gone.user(), gone.command(), null, true);
         }
-        return latest.cluster().snapshot().process(gone.key()).map(ProgramEntry::of).orElseGet(gone::ended);
+        return latest.cluster()
+                .snapshot()
+                .process(gone.key())
+                .map(ProgramEntry::of)
+                .orElseGet(gone::ended);
     }
 }

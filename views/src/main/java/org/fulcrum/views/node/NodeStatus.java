@@ -48,7 +48,9 @@ record NodeStatus(SnapshotIndex cluster, String name) {
                     if (Freshness.of(node.ageMillis()) == Freshness.SILENT) {
                         return "silent";
                     }
-                    return node.availability().isOpen() ? "" : node.availability().word();
+                    return node.availability().isOpen()
+                            ? ""
+                            : node.availability().word();
                 })
                 .orElse("absent");
     }
@@ -76,7 +78,9 @@ record NodeStatus(SnapshotIndex cluster, String name) {
             }
             NodeAvailability availability = node.availability();
             sentences.add(
-                    availability.isOpen() ? name + " takes programs." : name + " is " + Formats.order(availability, zone) + ".");
+                    availability.isOpen()
+                            ? name + " takes programs."
+                            : name + " is " + Formats.order(availability, zone) + ".");
             if (!availability.stuck().isEmpty()) {
                 sentences.add(Formats.quantity(availability.stuck().size(), "program") + " could not leave so far.");
             }

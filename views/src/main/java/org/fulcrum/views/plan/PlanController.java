@@ -1,6 +1,5 @@
 package org.fulcrum.views.plan;
 
-import org.fulcrum.views.kit.SnapshotIndex;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -8,6 +7,7 @@ import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.kit.Answer;
 import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.SnapshotIndex;
 
 /**
  * Sends the orders of a plan pane. Answers appear in the pane, or as notices if the pane does not show the ordered node

@@ -1,8 +1,8 @@
 package org.fulcrum.views.plan;
 
-import org.fulcrum.views.kit.SnapshotIndex;
 import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,16 +1,14 @@
 package org.fulcrum.views.policy;
 
-import org.fulcrum.views.kit.AutomationText;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.SnapshotIndex;
 import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.PolicySnapshot;
+import org.fulcrum.views.kit.AutomationText;
+import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /** The policy of the cluster as this console knows it. Does not use JavaFX. Calls one listener after every change. */
@@ -96,7 +94,9 @@ public final class PolicyModel {
      */
     public String value(String setting) {
         if (setting.equals(PolicyChoice.AUTOMATION) && !isSet(setting)) {
-            return Optional.ofNullable(cluster).flatMap(AutomationText::commonLevel).orElse("");
+            return Optional.ofNullable(cluster)
+                    .flatMap(AutomationText::commonLevel)
+                    .orElse("");
         }
         return Optional.ofNullable(policy)
                 .map(p ->

@@ -1,8 +1,5 @@
 package org.fulcrum.views.policy;
 
-import org.fulcrum.views.kit.Screen;
-import org.fulcrum.views.kit.SnapshotIndex;
-import org.fulcrum.runtime.api.PlainText;
 import java.util.Map;
 import javafx.css.PseudoClass;
 import javafx.scene.control.Label;
@@ -10,8 +7,10 @@ import javafx.scene.control.ScrollPane;
 import javafx.scene.layout.ColumnConstraints;
 import javafx.scene.layout.GridPane;
 import javafx.scene.layout.VBox;
-import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.Screen;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
@@ -69,7 +68,13 @@ public final class PolicyView extends ScrollPane implements Screen {
         half.setPercentWidth(50);
         choices.getColumnConstraints().addAll(half, half);
         choices.addRow(0, automation, aggressiveness);
-        VBox content = new VBox(12, new VBox(4, reported, lastChange), choices, changeStatus, individualSettingsTitle, individualSettings);
+        VBox content = new VBox(
+                12,
+                new VBox(4, reported, lastChange),
+                choices,
+                changeStatus,
+                individualSettingsTitle,
+                individualSettings);
         Controls.collapseWhenHidden(changeStatus, individualSettingsTitle, individualSettings);
         content.setMaxWidth(MAX_WIDTH);
         content.getStyleClass().add("policy-content");

@@ -47,7 +47,8 @@ final class ActionBar extends HBox {
             MenuItem item = new MenuItem(value.name().charAt(0) + value.word().substring(1));
             item.setId("programs-class-" + value.word());
             ProcessTerms.Change change = new ProcessTerms.Change(Optional.of(value), Optional.empty());
-            item.setOnAction(event -> withSelected(programs -> terms.change(programs, change, "class " + value.word())));
+            item.setOnAction(
+                    event -> withSelected(programs -> terms.change(programs, change, "class " + value.word())));
             kind.getItems().add(item);
         }
         table.onDrag(() -> withSelected(commands::drag));

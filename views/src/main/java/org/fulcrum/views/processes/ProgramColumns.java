@@ -68,7 +68,10 @@ final class ProgramColumns {
     }
 
     private TableColumn<ProgramEntry, String> number(
-            String name, double width, Function<ProcessSnapshot, String> text, ToDoubleFunction<ProcessSnapshot> value) {
+            String name,
+            double width,
+            Function<ProcessSnapshot, String> text,
+            ToDoubleFunction<ProcessSnapshot> value) {
         return sortable(table.addNumberColumn(name, width, p -> p.figure(text)), Comparator.comparingDouble(p -> {
             ProcessSnapshot running = p.running();
             return running == null ? -1 : value.applyAsDouble(running);

@@ -39,7 +39,8 @@ record SpeedDiagnosis(
 
     private static final double MAX_STALL = 0.99;
     private static final double MIN_PROCESSORS = 0.01;
-    private static final List<String> NUMBERS = List.of("two", "three", "four", "five", "six", "seven", "eight", "nine");
+    private static final List<String> NUMBERS =
+            List.of("two", "three", "four", "five", "six", "seven", "eight", "nine");
 
     /**
      * Diagnoses a running program.
@@ -166,13 +167,17 @@ record SpeedDiagnosis(
 
     private static String promise(ProcessSnapshot program, NodeSnapshot here, NodeSnapshot node) {
         if (isHome(program, node) && program.calls().waitPerSecond() >= NOTICEABLE) {
-            return String.format(Locale.ROOT, 
+            return String.format(
+                    Locale.ROOT,
                     "at home on %s it would run about %.1f times as fast",
-                    node.name(), workPerSecond(program, here, node) / workPerSecond(program, here, here));
+                    node.name(),
+                    workPerSecond(program, here, node) / workPerSecond(program, here, here));
         }
-        String text = String.format(Locale.ROOT, "on %s it would get %.2f", node.name(), wants(program) * share(program, node));
+        String text = String.format(
+                Locale.ROOT, "on %s it would get %.2f", node.name(), wants(program) * share(program, node));
         if (speedRatio(here, node) >= MIN_ADVANTAGE) {
-            return text + String.format(Locale.ROOT, ", on processors that are %.1f times as fast", speedRatio(here, node));
+            return text
+                    + String.format(Locale.ROOT, ", on processors that are %.1f times as fast", speedRatio(here, node));
         }
         return stall(here) >= NOTICEABLE && stall(node) < NOTICEABLE ? text + " and enough memory" : text;
     }

@@ -1,26 +1,20 @@
 package org.fulcrum.views.decisions;
 
-import org.fulcrum.views.ManualClock;
-import org.fulcrum.views.NodeBuilder;
-import org.fulcrum.runtime.api.NodeSnapshot;
-import org.fulcrum.views.RecordedCommands;
-import java.util.stream.Stream;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import org.fulcrum.runtime.api.Destination;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.views.ClusterBuilder;
+import org.fulcrum.views.ManualClock;
+import org.fulcrum.views.NodeBuilder;
+import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.decisions.DecisionsModel.Row;
-import org.fulcrum.views.kit.Notice;
 import org.junit.jupiter.api.Test;
 
 class DecisionsModelTest {
@@ -38,9 +32,13 @@ class DecisionsModelTest {
         clock.advanceSeconds(10);
         apply(new ClusterBuilder()
                 .nodes(Stream.of("n1", "n3")
-                        .map(name -> new NodeBuilder(name).automation(automation).build())
+                        .map(name ->
+                                new NodeBuilder(name).automation(automation).build())
                         .toArray(NodeSnapshot[]::new))
-                .processes(Samples.process("n1", 7, "n1"), Samples.process("n2", 3, "n2"), Samples.process("n10", 3, "n10"))
+                .processes(
+                        Samples.process("n1", 7, "n1"),
+                        Samples.process("n2", 3, "n2"),
+                        Samples.process("n10", 3, "n10"))
                 .recommendations(recommendations));
     }
 
@@ -102,7 +100,8 @@ class DecisionsModelTest {
     void reasonsUseTheWordsOfAdministrators() {
         assertEquals(
                 "expected speed 0.52 here, 0.97 there (1 is a reference processor); assumed error of loads 5 %",
-                ReasonText.of("marginal cost 4.2 here, 1.31 there; pace 0.52 here, 0.97 there; assumed error of loads 5 %"));
+                ReasonText.of(
+                        "marginal cost 4.2 here, 1.31 there; pace 0.52 here, 0.97 there; assumed error of loads 5 %"));
         assertEquals(
                 "n1: 3.00 of 2 processors wanted, speed 0.90, memory 9 %",
                 ReasonText.of("n1: demand 3.00 on 2 x 0.90, memory 9 %"));

@@ -1,30 +1,27 @@
 package org.fulcrum.views.decisions;
 
-import org.fulcrum.views.ManualClock;
-import javafx.scene.input.MouseButton;
-import org.fulcrum.views.RecordedCommands;
-import org.fulcrum.views.kit.SnapshotIndex;
-
 import static org.fulcrum.views.Windows.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import javafx.scene.Scene;
 import javafx.scene.control.Label;
 import javafx.scene.control.ListView;
 import javafx.scene.input.KeyCode;
+import javafx.scene.input.MouseButton;
 import javafx.stage.Stage;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Display;
+import org.fulcrum.views.ManualClock;
+import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.Windows;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
 import org.junit.jupiter.api.Tag;

@@ -1,17 +1,18 @@
 package org.fulcrum.views.decisions;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.ArrayList;
-import org.fulcrum.views.ClusterBuilder;
 import java.util.List;
-import org.fulcrum.views.ManualClock;
-import org.fulcrum.views.NodeBuilder;
-import org.fulcrum.views.kit.Notice;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.views.ClusterBuilder;
+import org.fulcrum.views.ManualClock;
+import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.kit.Notice;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class SteadyRecommendationsTest {
     private static final ProcessSnapshot PROGRAM = Samples.process("n1", 7, "n1");
@@ -80,7 +81,9 @@ class SteadyRecommendationsTest {
         assertRefused("the program is lost", cluster().losses(Samples.death("n1", PROGRAM)));
         assertRefused("n2 is dead", cluster().losses(Samples.death("n2")));
         assertRefused("n2 is draining", cluster().availabilityOfN2(Samples.draining(1)));
-        assertRefused("n2 has become busy", cluster().nodes(new NodeBuilder("n2").processors(4, 6).build()));
+        assertRefused(
+                "n2 has become busy",
+                cluster().nodes(new NodeBuilder("n2").processors(4, 6).build()));
         clock.advanceSeconds(10);
         assertRefused("n1 no longer recommends this move", cluster());
     }

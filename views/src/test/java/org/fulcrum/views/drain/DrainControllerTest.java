@@ -1,12 +1,10 @@
 package org.fulcrum.views.drain;
 
-import org.fulcrum.views.kit.Formats;
-import java.time.ZoneOffset;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +16,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
+import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.Notice;
 import org.fulcrum.views.plan.PlanModel;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,7 +153,9 @@ class DrainControllerTest {
         controller.drain("n2");
         assertTrue(operator.planRequests.isEmpty(), "a draining node needs no plan");
         assertEquals(new PlanModel.Progress(2, 4), model.progress());
-        assertEquals("draining since 2026-01-02 03:04:05 UTC by root@n1: new memory", Formats.order(model.availability(), ZoneOffset.UTC));
+        assertEquals(
+                "draining since 2026-01-02 03:04:05 UTC by root@n1: new memory",
+                Formats.order(model.availability(), ZoneOffset.UTC));
         ProgramRow row = model.rows().getFirst();
         assertTrue(row.blocked());
         assertEquals("could not leave so far: it is stopped by a signal", row.state());

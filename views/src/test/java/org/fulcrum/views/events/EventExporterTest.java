@@ -1,20 +1,22 @@
 package org.fulcrum.views.events;
 
-import java.util.ArrayList;
-import org.fulcrum.runtime.api.ClusterEvent;
-import org.fulcrum.runtime.api.EventExport;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import org.fulcrum.views.kit.Notice;
-import java.nio.file.Path;
-import org.fulcrum.views.ScriptedArchive;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.EventExport;
+import org.fulcrum.views.ScriptedArchive;
+import org.fulcrum.views.kit.Notice;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class EventExporterTest {
-    private static final List<ClusterEvent> EVENTS = List.of(ScriptedArchive.move(9, 1, "n2"), ScriptedArchive.death(5, "n2"));
+    private static final List<ClusterEvent> EVENTS =
+            List.of(ScriptedArchive.move(9, 1, "n2"), ScriptedArchive.death(5, "n2"));
 
     private final List<Notice> notices = new ArrayList<>();
     private final EventExporter exporter = new EventExporter(notices::add, Runnable::run, Runnable::run);
@@ -33,6 +35,8 @@ class EventExporterTest {
     void aFileThatCannotBeWrittenIsReported(@TempDir Path directory) {
         Path file = directory.resolve("missing/events.csv");
         exporter.export(EVENTS, EventExporter.Format.CSV, file);
-        assertEquals("Cannot write " + file + ": the directory does not exist", notices.getLast().text());
+        assertEquals(
+                "Cannot write " + file + ": the directory does not exist",
+                notices.getLast().text());
     }
 }

@@ -1,12 +1,13 @@
 package org.fulcrum.views.events;
 
-import org.fulcrum.runtime.api.Archive;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.List;
+import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.views.ManualClock;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedArchive;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class EventLogTest {
     private final ScriptedArchive archive = new ScriptedArchive();

@@ -1,27 +1,28 @@
 package org.fulcrum.views.events;
 
-import org.testfx.framework.junit5.ApplicationExtension;
-import org.fulcrum.views.ClusterBuilder;
-import org.fulcrum.runtime.api.ClusterEvent;
-import org.fulcrum.views.Display;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.testfx.api.FxRobot;
-import java.util.List;
-import org.fulcrum.views.ManualClock;
-import javafx.scene.Scene;
-import org.fulcrum.views.ScriptedArchive;
-import javafx.stage.Stage;
-import org.testfx.framework.junit5.Start;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.fulcrum.views.kit.Theme;
-import java.util.concurrent.TimeoutException;
-import org.fulcrum.views.Windows;
+import static org.fulcrum.views.Windows.runAndWait;
+import static org.fulcrum.views.Windows.text;
+import static org.fulcrum.views.Windows.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.fulcrum.views.Windows.until;
-import static org.fulcrum.views.Windows.text;
-import static org.fulcrum.views.Windows.runAndWait;
+
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import javafx.scene.Scene;
+import javafx.stage.Stage;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.views.ClusterBuilder;
+import org.fulcrum.views.Display;
+import org.fulcrum.views.ManualClock;
+import org.fulcrum.views.ScriptedArchive;
+import org.fulcrum.views.Windows;
+import org.fulcrum.views.kit.Theme;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.testfx.api.FxRobot;
+import org.testfx.framework.junit5.ApplicationExtension;
+import org.testfx.framework.junit5.Start;
 
 /** Tests the table of events with mouse and keyboard. */
 @Tag("window")
@@ -48,15 +49,20 @@ class EventsWindowTest {
     }
 
     private static boolean shows(FxRobot robot, ClusterEvent... events) {
-        return List.copyOf(robot.lookup("#event-table").queryTableView().getItems()).equals(List.of(events));
+        return List.copyOf(robot.lookup("#event-table").queryTableView().getItems())
+                .equals(List.of(events));
     }
 
     @Test
     void eventsAreFilteredByPeriodKindAndText(FxRobot robot) throws TimeoutException {
         until(() -> shows(robot, MOVE, DEATH, OLD_MOVE));
-        runAndWait(() -> robot.lookup("#event-period").queryComboBox().getSelectionModel().select(2));
+        runAndWait(() -> robot.lookup("#event-period")
+                .queryComboBox()
+                .getSelectionModel()
+                .select(2));
         until(() -> shows(robot, MOVE, DEATH));
-        runAndWait(() -> robot.lookup("#event-kind").queryComboBox().getSelectionModel().select(1));
+        runAndWait(() ->
+                robot.lookup("#event-kind").queryComboBox().getSelectionModel().select(1));
         until(() -> shows(robot, MOVE));
         robot.clickOn("#event-filter").write("n2");
         until(() -> shows(robot) && text(robot, "#event-count").equals("0 of 3 events"));

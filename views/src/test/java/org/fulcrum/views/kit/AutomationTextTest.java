@@ -1,12 +1,13 @@
 package org.fulcrum.views.kit;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Optional;
+import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
-import org.fulcrum.runtime.api.NodeSnapshot;
-import java.util.Optional;
 import org.fulcrum.views.Samples;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class AutomationTextTest {
     private static NodeSnapshot node(String name, String level) {

@@ -1,11 +1,12 @@
 package org.fulcrum.views.kit;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
-import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.Samples;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class SwitchOffTest {
     private static void assertAnswer(String answer, ClusterBuilder cluster) {
@@ -37,6 +38,7 @@ class SwitchOffTest {
         assertAnswer("unknown, its last report is 12 s old", with(new NodeBuilder("n1").ageMillis(12_000)));
         assertAnswer("unknown, the node does not answer", new ClusterBuilder().losses(Samples.death("n1")));
         assertAnswer("unknown, the node is not in the cluster", with(new NodeBuilder("n2")));
-        assertAnswer("unknown, ask in site b", with(new NodeBuilder("n1").site("b")).sites(Samples.localSite("a")));
+        assertAnswer(
+                "unknown, ask in site b", with(new NodeBuilder("n1").site("b")).sites(Samples.localSite("a")));
     }
 }

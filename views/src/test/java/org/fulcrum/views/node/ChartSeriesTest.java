@@ -1,10 +1,11 @@
 package org.fulcrum.views.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.List;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.views.Samples;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class ChartSeriesTest {
     private static NodeSample sample(int secondsAgo, double stall) {
@@ -19,7 +20,8 @@ class ChartSeriesTest {
 
     @Test
     void missingSamplesAndUnknownValuesLeaveGaps() {
-        assertEquals(List.of(3, 2), curveSizes(sample(90, 0), sample(80, 0), sample(70, 0), sample(20, 0), sample(10, 0)));
+        assertEquals(
+                List.of(3, 2), curveSizes(sample(90, 0), sample(80, 0), sample(70, 0), sample(20, 0), sample(10, 0)));
         assertEquals(List.of(1, 1), curveSizes(sample(30, 0), sample(20, -1), sample(10, 0)));
         assertEquals(List.of(1, 1), curveSizes(sample(3_000, 0), sample(10, 0)));
     }

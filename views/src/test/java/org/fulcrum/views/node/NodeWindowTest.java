@@ -1,32 +1,33 @@
 package org.fulcrum.views.node;
 
-import org.testfx.framework.junit5.ApplicationExtension;
-import org.fulcrum.views.ClusterBuilder;
-import org.fulcrum.views.Display;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.testfx.api.FxRobot;
-import org.fulcrum.views.kit.HomePalette;
-import java.util.stream.IntStream;
-import javafx.scene.input.KeyCode;
-import java.util.List;
-import org.fulcrum.views.ManualClock;
-import org.fulcrum.runtime.api.NodeSample;
-import org.fulcrum.views.RecordedCommands;
-import org.fulcrum.views.Samples;
-import javafx.scene.Scene;
-import org.fulcrum.views.ScriptedArchive;
-import javafx.stage.Stage;
-import org.testfx.framework.junit5.Start;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.fulcrum.views.kit.Theme;
-import java.util.concurrent.TimeoutException;
-import org.fulcrum.views.Windows;
+import static org.fulcrum.views.Windows.runAndWait;
+import static org.fulcrum.views.Windows.text;
+import static org.fulcrum.views.Windows.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.fulcrum.views.Windows.until;
-import static org.fulcrum.views.Windows.text;
-import static org.fulcrum.views.Windows.runAndWait;
+
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+import javafx.scene.Scene;
+import javafx.scene.input.KeyCode;
+import javafx.stage.Stage;
+import org.fulcrum.runtime.api.NodeSample;
+import org.fulcrum.views.ClusterBuilder;
+import org.fulcrum.views.Display;
+import org.fulcrum.views.ManualClock;
+import org.fulcrum.views.RecordedCommands;
+import org.fulcrum.views.Samples;
+import org.fulcrum.views.ScriptedArchive;
+import org.fulcrum.views.Windows;
+import org.fulcrum.views.kit.HomePalette;
+import org.fulcrum.views.kit.Theme;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.testfx.api.FxRobot;
+import org.testfx.framework.junit5.ApplicationExtension;
+import org.testfx.framework.junit5.Start;
 
 /** Tests the screen of one node with mouse and keyboard. */
 @Tag("window")
@@ -77,11 +78,14 @@ class NodeWindowTest {
         runAndWait(() -> view.select("n4"));
         assertTrue(robot.lookup("#node-screen-drain").query().isDisabled());
         runAndWait(() -> {
-            view.show(new ClusterBuilder().losses(Samples.death("n3", Samples.process("n1", 9, "n3"))).index());
+            view.show(new ClusterBuilder()
+                    .losses(Samples.death("n3", Samples.process("n1", 9, "n3")))
+                    .index());
             view.select("n3");
         });
         assertEquals("Died at 2026-01-02 04:03:05 CET. 1 program was lost with it.", text(robot, "#node-state"));
         assertTrue(robot.lookup("#node-screen-drain").query().isDisabled());
-        assertEquals(1, robot.lookup("#node-programs").queryTableView().getItems().size());
+        assertEquals(
+                1, robot.lookup("#node-programs").queryTableView().getItems().size());
     }
 }

@@ -1,7 +1,5 @@
 package org.fulcrum.views.policy;
 
-import org.fulcrum.views.NodeBuilder;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +10,7 @@ import java.util.Map;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.views.ClusterBuilder;
+import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
 import org.fulcrum.views.policy.PolicyModel.Outcome;
@@ -45,7 +44,9 @@ class PolicyModelTest {
                 .policy(new PolicySnapshot("full", 5, Map.of("aggressiveness", "5"), 1, "root@n1", NOON))
                 .index());
         assertEquals("partial", model.value(PolicyChoice.AUTOMATION));
-        assertEquals("Automation is partial on 1 of 1 node, from the configuration of each node.", model.reportedAutomation());
+        assertEquals(
+                "Automation is partial on 1 of 1 node, from the configuration of each node.",
+                model.reportedAutomation());
     }
 
     @Test

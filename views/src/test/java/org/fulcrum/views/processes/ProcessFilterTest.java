@@ -1,10 +1,9 @@
 package org.fulcrum.views.processes;
 
-import org.fulcrum.views.kit.ProgramEntry;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.kit.ProgramEntry;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

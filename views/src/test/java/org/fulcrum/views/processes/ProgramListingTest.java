@@ -1,15 +1,16 @@
 package org.fulcrum.views.processes;
 
-import org.fulcrum.views.ClusterBuilder;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.Comparator;
-import java.util.stream.IntStream;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessSnapshot;
-import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.kit.ProgramEntry;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class ProgramListingTest {
     private static final Comparator<ProgramEntry> BY_NODE = Comparator.comparing(ProgramEntry::node);
@@ -48,7 +49,9 @@ class ProgramListingTest {
     @Test
     void lostProgramsComeFirstUntilTheLossIsDismissed() {
         NodeLoss death = Samples.death("n3", Samples.process("n1", 2, "n3"), Samples.process("n3", 9, "n3"));
-        assertEquals(List.of("2 lost", "9 lost", "1 at home"), list(false, running("n1", "n3").losses(death)));
+        assertEquals(
+                List.of("2 lost", "9 lost", "1 at home"),
+                list(false, running("n1", "n3").losses(death)));
         assertEquals("3 programs, 2 lost", listing.summary());
         assertEquals(List.of("1 at home"), list(false, running("n1")));
     }

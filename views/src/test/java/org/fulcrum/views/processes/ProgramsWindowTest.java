@@ -1,39 +1,40 @@
 package org.fulcrum.views.processes;
 
-import org.testfx.framework.junit5.ApplicationExtension;
-import org.fulcrum.views.ClusterBuilder;
-import org.fulcrum.views.Display;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.testfx.api.FxRobot;
-import org.fulcrum.views.kit.HomePalette;
-import java.util.stream.IntStream;
-import javafx.scene.input.KeyCode;
+import static org.fulcrum.views.Windows.runAndWait;
+import static org.fulcrum.views.Windows.text;
+import static org.fulcrum.views.Windows.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
-import javafx.scene.input.MouseButton;
-import org.fulcrum.views.NodeBuilder;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+import javafx.scene.Scene;
+import javafx.scene.control.TableView;
+import javafx.scene.input.KeyCode;
+import javafx.scene.input.MouseButton;
+import javafx.stage.Stage;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.ClusterBuilder;
+import org.fulcrum.views.Display;
+import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
-import javafx.scene.Scene;
 import org.fulcrum.views.ScriptedOperator;
-import java.util.Set;
-import javafx.stage.Stage;
-import org.testfx.framework.junit5.Start;
-import javafx.scene.control.TableView;
+import org.fulcrum.views.Windows;
+import org.fulcrum.views.kit.HomePalette;
+import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.kit.Theme;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.fulcrum.views.kit.Theme;
-import java.util.concurrent.TimeoutException;
-import org.fulcrum.views.Windows;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.fulcrum.views.Windows.until;
-import static org.fulcrum.views.Windows.text;
-import static org.fulcrum.views.Windows.runAndWait;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.testfx.api.FxRobot;
+import org.testfx.framework.junit5.ApplicationExtension;
+import org.testfx.framework.junit5.Start;
 
 /** Tests the table of programs with mouse and keyboard. */
 @Tag("window")
@@ -57,7 +58,9 @@ class ProgramsWindowTest {
     /** Returns a cluster whose programs run on the crowded node n2. A higher pid gets more processor time. */
     private static ClusterBuilder cluster(int... pids) {
         return new ClusterBuilder()
-                .nodes(Samples.node("n1"), new NodeBuilder("n2").processors(1, 4).build())
+                .nodes(
+                        Samples.node("n1"),
+                        new NodeBuilder("n2").processors(1, 4).build())
                 .processes(IntStream.of(pids)
                         .mapToObj(pid -> Samples.working("n1", pid, "n2", pid % 100, 0))
                         .toArray(ProcessSnapshot[]::new));
@@ -109,7 +112,12 @@ class ProgramsWindowTest {
         show(cluster(101).losses(Samples.death("n3", Samples.process("n1", 77, "n3"))));
         robot.clickOn("77").type(KeyCode.B);
         until(() -> text(robot, "#why-slow-text").contains("lost with n3"));
-        assertTrue(robot.lookup("77").query().getParent().getPseudoClassStates().toString().contains("lost"));
+        assertTrue(robot.lookup("77")
+                .query()
+                .getParent()
+                .getPseudoClassStates()
+                .toString()
+                .contains("lost"));
         assertTrue(robot.lookup("#programs-move").query().isDisabled());
         assertEquals(List.of(), commands.orders);
     }
@@ -128,6 +136,8 @@ class ProgramsWindowTest {
                 List.of(
                         ProcessTerms.Change.NOT_AUTOMATIC,
                         new ProcessTerms.Change(Optional.of(ProcessTerms.Kind.URGENT), Optional.empty())),
-                operator.termsRequests.stream().map(ScriptedOperator.TermsRequest::change).toList());
+                operator.termsRequests.stream()
+                        .map(ScriptedOperator.TermsRequest::change)
+                        .toList());
     }
 }

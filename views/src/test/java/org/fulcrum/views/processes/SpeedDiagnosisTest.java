@@ -1,15 +1,16 @@
 package org.fulcrum.views.processes;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
-import org.fulcrum.runtime.api.NodeSnapshot;
-import java.util.Optional;
-import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.kit.SnapshotIndex;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class SpeedDiagnosisTest {
     private static final ProcessSnapshot CROWDED = Samples.working("n10", 1, "n10", 19, 0);
@@ -29,9 +30,11 @@ class SpeedDiagnosisTest {
 
     @Test
     void aCrowdedProgramIsSentToTheLeastBusyNode() {
-        SpeedDiagnosis diagnosis = SpeedDiagnosis.of(crowdedWith(node("n7", 3), node("n8", 2)), CROWDED, Optional.empty());
+        SpeedDiagnosis diagnosis =
+                SpeedDiagnosis.of(crowdedWith(node("n7", 3), node("n8", 2)), CROWDED, Optional.empty());
         assertEquals(
-                "wants 1.00 processors, gets 0.19: three programs share n10; on n8 it would get 0.33", diagnosis.text());
+                "wants 1.00 processors, gets 0.19: three programs share n10; on n8 it would get 0.33",
+                diagnosis.text());
         assertEquals(0.19, diagnosis.computing(), 1e-9);
         assertEquals(0.81, diagnosis.processorWait(), 1e-9);
     }
@@ -48,14 +51,20 @@ class SpeedDiagnosisTest {
                 .sites(Samples.localSite("a"))
                 .losses(Samples.death("n4"))
                 .index();
-        assertEquals(Optional.empty(), SpeedDiagnosis.of(cluster, CROWDED, Optional.empty()).betterNode());
+        assertEquals(
+                Optional.empty(),
+                SpeedDiagnosis.of(cluster, CROWDED, Optional.empty()).betterNode());
     }
 
     @Test
     void theSuggestionStaysWhileAnotherNodeIsOnlySlightlyBetter() {
         SnapshotIndex cluster = crowdedWith(node("n7", 2), node("n8", 2.1));
-        assertEquals(Optional.of("n8"), SpeedDiagnosis.of(cluster, CROWDED, Optional.of("n8")).betterNode());
-        assertEquals(Optional.of("n7"), SpeedDiagnosis.of(cluster, CROWDED, Optional.empty()).betterNode());
+        assertEquals(
+                Optional.of("n8"),
+                SpeedDiagnosis.of(cluster, CROWDED, Optional.of("n8")).betterNode());
+        assertEquals(
+                Optional.of("n7"),
+                SpeedDiagnosis.of(cluster, CROWDED, Optional.empty()).betterNode());
     }
 
     @Test
@@ -80,6 +89,7 @@ class SpeedDiagnosisTest {
                 SpeedDiagnosis.of(stalled, program, Optional.empty()).text());
         assertEquals(
                 "wants 1.00 processors, gets 1.00: nothing slows it down",
-                SpeedDiagnosis.of(new ClusterBuilder().index(), program, Optional.empty()).text());
+                SpeedDiagnosis.of(new ClusterBuilder().index(), program, Optional.empty())
+                        .text());
     }
 }
