@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.ConnectionSettings;
 import org.fulcrum.runtime.api.Connector;
@@ -22,6 +24,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.SiteOrder;
@@ -126,6 +129,7 @@ class ConsoleRolesTest {
             case "migrate" -> console.move(process(words[1]), new Destination.Home());
             case "class" -> console.changeTerms(process(words[1]), ProcessTerms.Change.NOT_AUTOMATIC);
             case "plan" -> console.drainPlan("n2");
+            case "dismiss" -> console.dismissLoss("n2");
             case "policy" -> console.changePolicy(Map.of("aggressiveness", "2"));
             case "site" -> console.orderSite("all", SiteOrder.ATTACH);
             default -> console.orderNode("n2", NodeAvailability.Order.valueOf(order.toUpperCase(Locale.ROOT)), "");
@@ -148,7 +152,21 @@ class ConsoleRolesTest {
             }
             Await.until("own arguments arrive", () -> command(console, "own").equals("job --of own"));
             assertEquals(commandOfOther, command(console, "other"));
+            assertEquals(role.includes(Role.OPERATOR) ? "unknown-loss" : "not-root", send(console, "dismiss"));
+            assertEquals(commandOfOther, storedCommand(console, "other"));
         }
+    }
+
+    /** Waits until the history has a process, and returns its command. */
+    private static String storedCommand(Operator console, String whose) {
+        Supplier<Optional<String>> stored = () -> console.archive()
+                .snapshotAt(Instant.now())
+                .handle((snapshot, none) -> none == null
+                        ? snapshot.process(process(whose)).map(ProcessSnapshot::command)
+                        : Optional.<String>empty())
+                .join();
+        Await.until("the history has the process", () -> stored.get().isPresent());
+        return stored.get().orElseThrow();
     }
 
     private static String command(Operator console, String whose) {
@@ -189,6 +207,19 @@ class ConsoleRolesTest {
                 assertEquals("ok", send(console, line.split(" ")[0]), line);
             }
             assertEquals("unknown-process", send(console, "migrate-nothing"));
+            assertEquals("unknown-loss", send(console, "dismiss"));
+            assertEquals("job --of other", storedCommand(console, "other"));
+            assertEquals(
+                    "n1 has started",
+                    console.archive()
+                            .events(Instant.EPOCH)
+                            .get()
+                            .events()
+                            .getFirst()
+                            .detail());
+            assertEquals(
+                    console.archive().clusterSamples().get().getFirst().time(),
+                    console.archive().nodeSamples("n1").get().getFirst().time());
             assertInstanceOf(
                     MoveResult.Refused.class,
                     console.move(process("own"), new Destination.Home()).get());
