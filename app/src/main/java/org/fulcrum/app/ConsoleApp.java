@@ -2,14 +2,14 @@ package org.fulcrum.app;
 
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import javafx.application.Application;
 import javafx.application.Platform;
-import javafx.scene.Scene;
-import javafx.scene.layout.StackPane;
 import javafx.stage.Stage;
 import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.ConnectionSettings;
@@ -22,17 +22,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Main window of the console. Joins a cluster, then shows its nodes and processes. */
+/** The console. Joins a cluster, then shows the cluster in its windows. */
 public final class ConsoleApp extends Application {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleApp.class);
 
+    private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(2);
+
     private final ConsolePreferences preferences = ConsolePreferences.ofUser();
     private final ConsoleOptions options = new ConsoleOptions();
-    private final StackPane root = new StackPane();
-    private final Scene scene = new Scene(root);
-    private Theme theme = Theme.LIGHT;
+    private @Nullable ConsoleWindows windows;
     private @Nullable ConnectionForm form;
-    private @Nullable ConsoleContent content;
     private @Nullable SnapshotFeed screenshotFeed;
     private @Nullable Connection connection;
     private ConsoleKey key = new ConsoleKey.Default();
@@ -41,26 +40,20 @@ public final class ConsoleApp extends Application {
     @Override
     public void start(Stage stage) {
         options.parser().parseArgs(getParameters().getRaw().toArray(String[]::new));
-        theme = options.theme == null ? preferences.theme() : Theme.parse(options.theme);
-        theme.apply(scene);
+        Theme theme = options.theme == null ? preferences.theme() : Theme.parse(options.theme);
         WindowSize size = options.size == null ? preferences.size() : options.size;
-        stage.setTitle("Fulcrum");
-        stage.setScene(scene);
-        stage.setWidth(size.width());
-        stage.setHeight(size.height());
-        stage.setOnCloseRequest(event -> {
-            preferences.size(new WindowSize(stage.getWidth(), stage.getHeight()));
-            event.consume();
-            Shutdown.exit();
-        });
+        windows = new ConsoleWindows(stage, preferences, theme, size, Shutdown::exit);
         showConnectionForm();
-        stage.show();
+    }
+
+    private ConsoleWindows windows() {
+        return Objects.requireNonNull(windows);
     }
 
     private void showConnectionForm() {
         ConnectionForm form = new ConnectionForm(preferences, settings -> join(settings.withKey(key)));
         this.form = form;
-        root.getChildren().setAll(form);
+        windows().showForm(form);
         try {
             key = options.key();
             if (options.login != null) {
@@ -110,7 +103,7 @@ public final class ConsoleApp extends Application {
 
     private static Connection open(Callable<Connection> attempt) {
         try {
-            return attempt.call();
+            return new ReconnectingConnection(attempt, Clock.systemUTC(), RECONNECT_INTERVAL);
         } catch (Exception refused) {
             throw new CompletionException(refused);
         }
@@ -126,21 +119,17 @@ public final class ConsoleApp extends Application {
     private void showCluster(Connection newConnection, String description) {
         connection = newConnection;
         form = null;
-        ConsoleContent newContent =
-                new ConsoleContent(newConnection, Clock.systemUTC(), Platform::runLater, this::toggleTheme);
-        newContent.showTheme(theme);
-        newContent.showConnection(description);
-        content = newContent;
-        root.getChildren().setAll(newContent);
+        windows().showCluster(newConnection, Clock.systemDefaultZone(), description);
         if (options.screenshot != null) {
             ScreenshotTask order = new ScreenshotTask(
-                    scene,
+                    windows().scene(),
                     options.screenshot,
                     options.nodes,
                     options.moves,
                     options.delaySeconds,
                     this::screenshotFinished);
-            screenshotFeed = new SnapshotFeed(newConnection, Platform::runLater, order::check);
+            screenshotFeed =
+                    new SnapshotFeed(newConnection, Platform::runLater, cluster -> order.check(cluster.snapshot()));
         }
     }
 
@@ -156,20 +145,11 @@ public final class ConsoleApp extends Application {
         if (screenshotFeed != null) {
             screenshotFeed.close();
         }
-        if (content != null) {
-            content.close();
+        if (windows != null) {
+            windows.close();
         }
         if (connection != null) {
             connection.close();
-        }
-    }
-
-    private void toggleTheme() {
-        theme = theme.opposite();
-        preferences.theme(theme);
-        theme.apply(scene);
-        if (content != null) {
-            content.showTheme(theme);
         }
     }
 }

@@ -1,179 +1,132 @@
 package org.fulcrum.app;
 
-import java.util.List;
-import org.fulcrum.views.kit.ProgramCommands;
-import org.fulcrum.views.kit.SnapshotIndex;
-import org.fulcrum.views.decisions.SteadyRecommendations;
-
 import java.time.Clock;
-import java.time.ZoneId;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import javafx.animation.Animation;
+import javafx.animation.KeyFrame;
+import javafx.animation.Timeline;
 import javafx.geometry.Pos;
 import javafx.scene.Scene;
-import javafx.scene.control.Button;
-import javafx.scene.control.Label;
 import javafx.scene.input.KeyCode;
 import javafx.scene.input.KeyCodeCombination;
 import javafx.scene.input.KeyCombination;
 import javafx.scene.layout.BorderPane;
-import javafx.scene.layout.HBox;
 import javafx.scene.layout.StackPane;
-import javafx.scene.layout.VBox;
-import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.Destination;
+import javafx.util.Duration;
 import org.fulcrum.runtime.api.Operator;
-import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.activity.ActivityView;
-import org.fulcrum.views.decisions.DecisionsView;
-import org.fulcrum.views.drain.DrainController;
-import org.fulcrum.views.drain.DrainModel;
-import org.fulcrum.views.drain.DrainView;
-import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.HomePalette;
 import org.fulcrum.views.kit.SnapshotFeed;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
-import org.fulcrum.views.map.MapController;
-import org.fulcrum.views.map.MapModel;
-import org.fulcrum.views.map.MapView;
-import org.fulcrum.views.plan.PlanLayer;
-import org.fulcrum.views.policy.PolicyController;
-import org.fulcrum.views.policy.PolicyModel;
-import org.fulcrum.views.policy.PolicyView;
-import org.fulcrum.views.processes.ProcessesView;
-import org.fulcrum.views.sites.DetachController;
-import org.fulcrum.views.sites.DetachModel;
-import org.fulcrum.views.sites.DetachView;
-import org.kordamp.ikonli.feather.Feather;
-import org.kordamp.ikonli.javafx.FontIcon;
+import org.jspecify.annotations.Nullable;
 
-/** Content of the console window: title bar, current screen, activity list, status line and notices. */
+/** Content of a console window: top bar, current screen, activity list, status line and notices. */
 public final class ConsoleContent extends BorderPane implements AutoCloseable {
-    private static final KeyCombination UNDO = new KeyCodeCombination(KeyCode.Z, KeyCombination.SHORTCUT_DOWN);
-    private static final String DECISIONS = "Decisions";
+    /** The activity list has one row per this many pixels of the window's height. */
+    private static final double HEIGHT_PER_ACTIVITY_ROW = 240;
 
-    private final MapController mapController;
-    private final DrainController drainController;
-    private final DetachController detachController;
-    private final MapView map;
-    private final ProcessesView processes;
-    private final DecisionsView decisions;
-    private final SteadyRecommendations recommendations =
-            new SteadyRecommendations(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-    private final PolicyView policy;
-    private final ScreenChoice screenChoice;
+    private final ExecutorService background = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("screens").daemon().factory());
     private final ActivityView activity = new ActivityView();
+    private final Timeline ageTimer = new Timeline(new KeyFrame(Duration.seconds(1), event -> updateAges()));
+    private final WindowCommands window;
+    private final NewsWatch news;
+    private final Screens screens;
+    private final TopBar bar;
+    private final ConnectionBanner banner;
     private final StatusLine status;
-    private final BorderPane screens = new BorderPane();
-    private final FontIcon themeIcon = new FontIcon(Feather.MOON);
-    private final Runnable toggleTheme;
     private final SnapshotFeed feed;
 
     /**
-     * Creates the content of the window, which shows the snapshots of {@code operator}.
+     * Creates the content of a window, which shows the snapshots of {@code operator}.
      *
+     * @param clock clock with the zone in which times are shown
      * @param fxThread executor that runs tasks on the JavaFX thread
-     * @param toggleTheme switches between the light and the dark theme
      */
-    public ConsoleContent(Operator operator, Clock clock, Executor fxThread, Runnable toggleTheme) {
-        this.toggleTheme = toggleTheme;
-        HomePalette palette = new HomePalette();
-        MapModel model = new MapModel();
+    public ConsoleContent(Operator operator, Clock clock, Executor fxThread, WindowCommands window) {
+        this.window = window;
         Toasts toasts = new Toasts();
-        mapController = new MapController(
-                operator, model, toasts, fxThread, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        DrainModel drainModel = new DrainModel();
-        drainController = new DrainController(operator, drainModel, toasts, fxThread);
-        DetachModel detachModel = new DetachModel();
-        detachController = new DetachController(operator, detachModel, toasts, fxThread);
-        map = new MapView(model, mapController, drainController, detachController, palette, clock);
-        ProgramCommands commands = commands(model);
-        processes = new ProcessesView(operator, commands, toasts, palette, fxThread, Runnable::run);
-        decisions = new DecisionsView(recommendations, commands, toasts);
-        PolicyModel policyModel = new PolicyModel(ZoneId.systemDefault());
-        policy = new PolicyView(policyModel, new PolicyController(operator, policyModel, fxThread));
-        status = new StatusLine(clock);
-        StackPane centre = new StackPane(
-                screens,
-                new PlanLayer(drainModel, drainController, new DrainView(drainModel, drainController)),
-                new PlanLayer(detachModel, detachController, new DetachView(detachModel, detachController, palette)),
-                toasts);
+        NoticeBell bell = new NoticeBell(toasts, clock);
+        news = new NewsWatch(clock);
+        screens = new Screens(operator, bell, clock, fxThread, this::runInBackground);
+        bar = new TopBar(screens.choice(), bell, screens::search, screens::undo, window);
+        banner = new ConnectionBanner(news);
+        status = new StatusLine(news);
+        // The banner lies over the activity list, so that it moves nothing when it appears.
+        StackPane bottom = new StackPane(activity, banner);
+        StackPane.setAlignment(banner, Pos.TOP_LEFT);
+        StackPane centre = new StackPane(new BorderPane(screens.place(), null, null, bottom, null));
+        centre.getChildren().addAll(screens.layers());
+        centre.getChildren().add(toasts);
+        centre.setMinSize(0, 0);
         StackPane.setAlignment(toasts, Pos.BOTTOM_RIGHT);
-        screenChoice = new ScreenChoice(screens)
-                .addScreen("Map", Feather.GRID, map)
-                .addScreen("Processes", Feather.LIST, processes)
-                .addScreen(DECISIONS, Feather.COMPASS, decisions)
-                .addScreen("Policy", Feather.SLIDERS, policy);
         setCenter(centre);
-        setTop(bar());
-        setBottom(new VBox(activity, status));
+        setTop(bar);
+        setBottom(status);
+        heightProperty()
+                .subscribe(height ->
+                        activity.setVisibleRows(Math.max(1, (int) (height.doubleValue() / HEIGHT_PER_ACTIVITY_ROW))));
         sceneProperty().subscribe(this::addAccelerators);
+        ageTimer.setCycleCount(Animation.INDEFINITE);
+        ageTimer.play();
         feed = new SnapshotFeed(operator, fxThread, this::show);
     }
 
-    /** Returns commands that go through the map's controller, so the user can undo each move. */
-    private ProgramCommands commands(MapModel model) {
-        return new ProgramCommands() {
-            @Override
-            public void move(List<ProcessKey> programs, Destination to) {
-                programs.forEach(program -> mapController.move(program, to));
-            }
-
-            @Override
-            public void chooseNode(List<ProcessKey> programs) {
-                showScreen("Map");
-            }
-
-            @Override
-            public void drag(List<ProcessKey> programs) {
-                showScreen("Map");
-            }
-
-            @Override
-            public boolean isMoving(ProcessKey program) {
-                return model.isMoving(program);
-            }
-        };
-    }
-
-    private HBox bar() {
-        Label title = Controls.label("console-title", "Fulcrum");
-        Button undo = Controls.iconButton("undo", new FontIcon(Feather.CORNER_UP_LEFT), "Undo the last move (Ctrl+Z)");
-        undo.setOnAction(event -> mapController.undo());
-        Button theme = Controls.iconButton("theme", themeIcon, "Switch between light and dark theme (Ctrl+T)");
-        theme.setOnAction(event -> toggleTheme.run());
-        HBox bar = new HBox(16, title, screenChoice, Controls.space(), undo, theme);
-        bar.setAlignment(Pos.CENTER_LEFT);
-        bar.getStyleClass().add("console-bar");
-        return bar;
-    }
-
-    private void addAccelerators(Scene scene) {
-        if (scene != null) {
-            screenChoice.addAccelerators(scene);
-            scene.getAccelerators().put(UNDO, mapController::undo);
-            scene.getAccelerators().put(new KeyCodeCombination(KeyCode.T, KeyCombination.SHORTCUT_DOWN), toggleTheme);
+    /** Answers of the cluster can still arrive after the window was closed. */
+    private void runInBackground(Runnable task) {
+        if (!background.isShutdown()) {
+            background.execute(task);
         }
     }
 
-    private void show(ClusterSnapshot snapshot) {
-        mapController.apply(snapshot);
-        drainController.apply(snapshot);
-        detachController.apply(snapshot);
-        SnapshotIndex cluster = new SnapshotIndex(snapshot);
-        recommendations.apply(cluster);
-        processes.show(cluster);
-        decisions.show(cluster);
-        policy.show(cluster);
-        screenChoice.showCount(DECISIONS, recommendations.shown().size());
-        activity.show(snapshot);
-        status.show(snapshot);
+    private void addAccelerators(@Nullable Scene scene) {
+        if (scene == null) {
+            return;
+        }
+        Map<KeyCode, Runnable> keys = new EnumMap<>(KeyCode.class);
+        Stream.of(ScreenName.values()).forEach(name -> keys.put(name.key, () -> showScreen(name)));
+        keys.put(KeyCode.Z, screens::undo);
+        keys.put(KeyCode.K, screens::search);
+        keys.put(KeyCode.T, window.toggleTheme());
+        keys.put(KeyCode.N, window.openWindow());
+        keys.put(KeyCode.DIGIT0, () -> window.changeTextSize().accept(0));
+        List.of(KeyCode.MINUS, KeyCode.SUBTRACT)
+                .forEach(key -> keys.put(key, () -> window.changeTextSize().accept(-1)));
+        keys.forEach((key, action) ->
+                scene.getAccelerators().put(new KeyCodeCombination(key, KeyCombination.SHORTCUT_DOWN), action));
+        // On many keyboards, the plus sign is Shift and the equals sign.
+        for (KeyCode plus : List.of(KeyCode.PLUS, KeyCode.ADD, KeyCode.EQUALS)) {
+            scene.getAccelerators()
+                    .put(
+                            new KeyCodeCombination(plus, KeyCombination.SHORTCUT_DOWN, KeyCombination.SHIFT_ANY),
+                            () -> window.changeTextSize().accept(1));
+        }
     }
 
-    /** Shows the screen with the given name. */
-    public void showScreen(String name) {
-        screenChoice.show(name);
+    private void show(SnapshotIndex cluster) {
+        news.receive(cluster.snapshot());
+        screens.show(cluster);
+        bar.show(cluster);
+        activity.show(cluster);
+        status.show(cluster);
+        banner.update();
+    }
+
+    private void updateAges() {
+        banner.update();
+        status.updateAge();
+    }
+
+    /** Shows a screen. */
+    public void showScreen(ScreenName name) {
+        screens.choice().choose(name);
     }
 
     /** Shows a text about the current connection in the status line. */
@@ -181,14 +134,16 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         status.connection(text);
     }
 
-    /** Updates the icon of the theme button. The icon shows the theme that a click would select. */
+    /** Updates the icon of the theme button. */
     public void showTheme(Theme current) {
-        themeIcon.setIconCode(current == Theme.LIGHT ? Feather.MOON : Feather.SUN);
+        bar.showTheme(current);
     }
 
     /** Ends the subscription to snapshots. */
     @Override
     public void close() {
         feed.close();
+        ageTimer.stop();
+        background.shutdown();
     }
 }

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.prefs.Preferences;
 import org.fulcrum.views.kit.Theme;
 
-/** Settings that the console stores between runs: the theme, the window size and the cluster joined last. */
+/**
+ * Settings that the console stores between runs: the theme, the sizes of text and window, and the cluster joined last.
+ */
 public final class ConsolePreferences {
     private static final double WIDTH = 1280;
     private static final double HEIGHT = 820;
@@ -29,6 +31,16 @@ public final class ConsolePreferences {
     /** Stores the chosen theme. */
     public void theme(Theme chosen) {
         store.put("theme", chosen.lowerCaseName());
+    }
+
+    /** Returns by how many steps the text is larger than that of the system; negative for smaller text. */
+    public int textSteps() {
+        return store.getInt("textSteps", 0);
+    }
+
+    /** Stores the size of the text. */
+    public void textSteps(int steps) {
+        store.putInt("textSteps", steps);
     }
 
     /** Returns the size that the window had when the console was last closed. */

@@ -1,28 +1,31 @@
 package org.fulcrum.app;
 
-import java.util.LinkedHashMap;
-import java.util.Locale;
+import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import javafx.scene.Node;
-import javafx.scene.Scene;
+import javafx.scene.control.ContentDisplay;
 import javafx.scene.control.ToggleButton;
 import javafx.scene.control.Tooltip;
-import javafx.scene.input.KeyCode;
-import javafx.scene.input.KeyCodeCombination;
-import javafx.scene.input.KeyCombination;
 import javafx.scene.layout.BorderPane;
 import org.controlsfx.control.SegmentedButton;
-import org.kordamp.ikonli.feather.Feather;
+import org.fulcrum.views.kit.Screen;
+import org.fulcrum.views.kit.SnapshotIndex;
+import org.jspecify.annotations.Nullable;
 import org.kordamp.ikonli.javafx.FontIcon;
 
-/** Buttons that choose the visible screen, one per screen. The keys Ctrl+1, Ctrl+2 and so on also choose a screen. */
+/** Buttons that choose the visible screen. Passes snapshots to the visible screen only. */
 final class ScreenChoice extends SegmentedButton {
     private final BorderPane container;
-    private final Map<String, ToggleButton> buttons = new LinkedHashMap<>();
+    private final Map<ScreenName, ToggleButton> buttons = new EnumMap<>(ScreenName.class);
+    private Screen visible = cluster -> {};
+    private @Nullable SnapshotIndex latest;
 
     /** Creates a choice without screens. The chosen screen will be shown in the centre of {@code place}. */
     ScreenChoice(BorderPane place) {
         this.container = place;
+        setMinWidth(USE_PREF_SIZE);
         getToggleGroup().selectedToggleProperty().addListener((observed, before, now) -> {
             if (now == null && before != null) {
                 before.setSelected(true);
@@ -31,49 +34,34 @@ final class ScreenChoice extends SegmentedButton {
     }
 
     /** Adds a screen. The first screen is shown immediately. */
-    ScreenChoice addScreen(String name, Feather icon, Node screen) {
-        ToggleButton button = new ToggleButton(name, new FontIcon(icon));
-        String word = name.toLowerCase(Locale.ROOT);
-        button.setId("screen-" + word);
-        button.setTooltip(new Tooltip("Ctrl+" + (buttons.size() + 1)));
+    void addScreen(ScreenName name, Node view, Screen screen) {
+        ToggleButton button = new ToggleButton(name.title, new FontIcon(name.icon));
+        button.setId("screen-" + name.word());
+        button.setTooltip(new Tooltip(name.title + " (Ctrl+" + name.key.getChar() + ")"));
         button.selectedProperty().subscribe(selected -> {
             if (selected) {
-                container.setCenter(screen);
+                container.setCenter(view);
+                visible = screen;
+                Optional.ofNullable(latest).ifPresent(screen::show);
             }
         });
-        buttons.put(word, button);
+        buttons.put(name, button);
         getButtons().add(button);
-        if (buttons.size() == 1) {
-            button.setSelected(true);
-        }
-        return this;
+        button.setSelected(buttons.size() == 1);
     }
 
-    /** Shows the screen with the given name. Ignores an unknown name. */
-    void show(String name) {
-        ToggleButton button = buttons.get(name.toLowerCase(Locale.ROOT));
-        if (button != null) {
-            button.setSelected(true);
-        }
+    void choose(ScreenName name) {
+        Objects.requireNonNull(buttons.get(name)).setSelected(true);
     }
 
-    /** Shows a number after the name of a screen. The number 0 is not shown. */
-    void showCount(String name, int number) {
-        ToggleButton button = buttons.get(name.toLowerCase(Locale.ROOT));
-        if (button != null) {
-            button.setText(number == 0 ? name : name + " (" + number + ")");
-        }
+    void show(SnapshotIndex cluster) {
+        latest = cluster;
+        visible.show(cluster);
     }
 
-    /** Adds the keys that choose a screen to a scene. */
-    void addAccelerators(Scene scene) {
-        KeyCode[] digits = {KeyCode.DIGIT1, KeyCode.DIGIT2, KeyCode.DIGIT3, KeyCode.DIGIT4};
-        int at = 0;
-        for (ToggleButton button : buttons.values()) {
-            scene.getAccelerators()
-                    .put(
-                            new KeyCodeCombination(digits[at++], KeyCombination.SHORTCUT_DOWN),
-                            () -> button.setSelected(true));
-        }
+    /** Leaves out the icons, so that the buttons fit into a narrow window. */
+    void setCompact(boolean compact) {
+        buttons.values()
+                .forEach(button -> button.setContentDisplay(compact ? ContentDisplay.TEXT_ONLY : ContentDisplay.LEFT));
     }
 }

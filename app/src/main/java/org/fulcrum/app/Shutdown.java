@@ -2,6 +2,7 @@ package org.fulcrum.app;
 
 import java.util.List;
 import javafx.application.Platform;
+import javafx.stage.PopupWindow;
 import javafx.stage.Window;
 
 /**
@@ -26,6 +27,13 @@ public final class Shutdown {
     /** Ends a program that has not opened a window yet, with the given exit status. */
     static void exitBeforeToolkit(int status) {
         System.exit(status);
+    }
+
+    /** Hides all menus and tooltips. Must be called before a window is closed. */
+    static void hidePopups() {
+        List.copyOf(Window.getWindows()).reversed().stream()
+                .filter(PopupWindow.class::isInstance)
+                .forEach(Window::hide);
     }
 
     private static void hideAll() {

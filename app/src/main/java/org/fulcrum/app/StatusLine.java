@@ -1,68 +1,57 @@
 package org.fulcrum.app;
 
-import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
-import javafx.animation.Animation;
-import javafx.animation.KeyFrame;
-import javafx.animation.Timeline;
+import java.util.List;
 import javafx.geometry.Pos;
 import javafx.scene.control.Label;
+import javafx.scene.control.Tooltip;
 import javafx.scene.layout.HBox;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.kit.AgeLabel;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Formats;
-import org.jspecify.annotations.Nullable;
+import org.fulcrum.views.kit.SnapshotIndex;
 
 /**
- * Status line at the bottom of the window. Shows the connection, the number of nodes and processes, and the age of the
- * latest snapshot.
+ * Status line at the bottom of the window. Shows the number of nodes and programs, the connection, and the age of the
+ * latest news. Only the text about the connection is shortened in a narrow window.
  */
 final class StatusLine extends HBox {
-    private final Clock clock;
+    private final NewsWatch news;
     private final Label connection = caption("status-connection");
     private final Label members = caption("status-members");
     private final Label processes = caption("status-processes");
     private final AgeLabel age = new AgeLabel();
-    private final Timeline ageTimer = new Timeline(new KeyFrame(javafx.util.Duration.seconds(1), event -> updateAge()));
-    private @Nullable Instant takenAt;
 
-    StatusLine(Clock clock) {
+    StatusLine(NewsWatch news) {
         super(24);
-        this.clock = clock;
+        this.news = news;
         getStyleClass().add("console-status");
         setAlignment(Pos.CENTER_LEFT);
-        age.setVisible(false);
-        getChildren().addAll(connection, members, processes, Controls.space(), age);
-        ageTimer.setCycleCount(Animation.INDEFINITE);
-        ageTimer.play();
+        List.of(members, processes, age).forEach(figure -> figure.setMinWidth(USE_PREF_SIZE));
+        getChildren().addAll(members, processes, connection, Controls.space(), age);
     }
 
     void connection(String text) {
         connection.setText(text);
+        connection.setTooltip(new Tooltip(text));
     }
 
-    void show(ClusterSnapshot snapshot) {
-        long observers =
-                snapshot.nodes().stream().filter(node -> node.observer()).count();
-        long nodes = snapshot.nodes().size() - observers;
+    void show(SnapshotIndex cluster) {
+        ClusterSnapshot snapshot = cluster.snapshot();
+        long nodes = cluster.nodes().stream()
+                .filter(node -> !cluster.isDead(node.name()))
+                .count();
         String sites = snapshot.sites().size() < 2
                 ? ""
                 : " of " + Formats.quantity(snapshot.sites().size(), "site");
+        int observers = snapshot.nodes().size() - cluster.nodes().size();
         members.setText(Formats.quantity(nodes, "node") + sites + ", " + Formats.quantity(observers, "observer"));
-        processes.setText(Formats.count(snapshot.processes().size())
-                + (snapshot.processes().size() == 1 ? " process" : " processes"));
-        takenAt = snapshot.takenAt();
-        age.setVisible(true);
+        processes.setText(Formats.quantity(cluster.runningCount(), "program"));
         updateAge();
     }
 
-    private void updateAge() {
-        Instant at = takenAt;
-        if (at != null) {
-            age.show(Math.max(0, Duration.between(at, clock.instant()).toMillis()));
-        }
+    void updateAge() {
+        age.show(news.silence().toMillis());
     }
 
     private static Label caption(String id) {

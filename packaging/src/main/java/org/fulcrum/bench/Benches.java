@@ -64,6 +64,10 @@ final class Benches {
     static final List<NamedBench> WITH_OWN_FILES = List.of(
             new NamedBench("commands", "time of the installed commands", benches -> CommandBench.measure()),
             new NamedBench(
+                    "console",
+                    "the console's window with 1,000 nodes and 20,000 programs",
+                    benches -> ConsoleBench.measure()),
+            new NamedBench(
                     "sweep",
                     "twelve short jobs that start on one node, compared with GNU parallel; takes 18 minutes",
                     benches -> Sweeps.shortJobs(benches.effort)),

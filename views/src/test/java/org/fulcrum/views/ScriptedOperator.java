@@ -7,12 +7,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import javafx.util.Subscription;
+import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -78,6 +81,20 @@ public final class ScriptedOperator implements Operator {
         TermsRequest request = new TermsRequest(process, change, new CompletableFuture<>());
         termsRequests.add(request);
         return request.answer();
+    }
+
+    @Override
+    public Archive archive() {
+        throw new UnsupportedOperationException("archive");
+    }
+
+    /** The nodes whose death the user has dismissed. These requests are never answered. */
+    public final List<String> dismissed = new CopyOnWriteArrayList<>();
+
+    @Override
+    public CompletableFuture<NodeLoss> dismissLoss(String node) {
+        dismissed.add(node);
+        return new CompletableFuture<>();
     }
 
     @Override

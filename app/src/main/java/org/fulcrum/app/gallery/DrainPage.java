@@ -9,6 +9,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.views.drain.DrainController;
 import org.fulcrum.views.drain.DrainModel;
 import org.fulcrum.views.drain.DrainView;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.fulcrum.views.kit.Toasts;
 
 /** Gallery page that shows the drain pane in its different stages. */
@@ -38,9 +39,10 @@ final class DrainPage extends ScrollPane {
         DrainView view = new DrainView(model, controller);
         model.onChange(view::render);
         if (availability.isDrainOrdered()) {
-            controller.apply(SampleCluster.snapshot(NOW, SampleCluster.draining(SampleCluster.CHANGE_TIME, 5)));
+            controller.apply(new SnapshotIndex(
+                    SampleCluster.snapshot(NOW, SampleCluster.draining(SampleCluster.CHANGE_TIME, 5))));
         }
-        controller.apply(SampleCluster.snapshot(NOW, availability));
+        controller.apply(new SnapshotIndex(SampleCluster.snapshot(NOW, availability)));
         if (drain) {
             controller.drain("n2");
         } else {

@@ -2,7 +2,8 @@ package org.fulcrum.app.gallery;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import javafx.animation.PauseTransition;
 import javafx.application.Application;
 import javafx.application.Platform;
@@ -15,7 +16,9 @@ import javafx.scene.layout.HBox;
 import javafx.stage.Stage;
 import javafx.util.Duration;
 import org.fulcrum.app.ConsoleContent;
+import org.fulcrum.app.ScreenName;
 import org.fulcrum.app.Shutdown;
+import org.fulcrum.app.WindowCommands;
 import org.fulcrum.app.WindowSize;
 import org.fulcrum.views.kit.Screenshot;
 import org.fulcrum.views.kit.Theme;
@@ -23,18 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Window of the gallery. Options: {@code --theme=light|dark},
- * {@code --page=map|processes|decisions|policy|sites|drain|controls}, {@code --size=WxH}, {@code --screenshot=FILE}
- * (writes an image of the page and exits).
+ * {@code --page=overview|programs|decisions|policy|node|events|large|sites|drain|controls}, {@code --size=WxH},
+ * {@code --screenshot=FILE} (writes an image of the page and exits).
  */
 public final class GalleryApp extends Application {
     private static final Duration SCREENSHOT_DELAY = Duration.millis(900);
 
-    private final SampleOperator operator = new SampleOperator();
-    private final ConsoleContent mapContent =
-            new ConsoleContent(operator, operator.clock(), Platform::runLater, this::toggleTheme);
-    private final SampleOperator sitesOperator = new SampleOperator(SampleSites.snapshot(Instant.EPOCH));
-    private final ConsoleContent sitesContent =
-            new ConsoleContent(sitesOperator, sitesOperator.clock(), Platform::runLater, this::toggleTheme);
+    private final List<ConsoleContent> consoles = new ArrayList<>();
     private @Nullable Scene scene;
     private Theme theme = Theme.LIGHT;
 
@@ -48,8 +46,7 @@ public final class GalleryApp extends Application {
         Scene shown = new Scene(new BorderPane(pages(), top, null, null, null), size.width(), size.height());
         scene = shown;
         applyTheme(theme, shown);
-        mapContent.showConnection("sample content");
-        sitesContent.showConnection("sample content");
+
         stage.setTitle("Fulcrum gallery");
         stage.setScene(shown);
         stage.setOnCloseRequest(event -> {
@@ -61,23 +58,36 @@ public final class GalleryApp extends Application {
     }
 
     private TabPane pages() {
-        String wanted = option("page", "map");
-        Tab console = new Tab("Console", mapContent);
-        Tab several = new Tab("Sites", sitesContent);
+        String wanted = option("page", "overview");
+        ScreenName screen = ScreenName.parse(wanted);
+        Tab console = new Tab("Console", console(new SampleOperator(new GeneratedCluster(12, 48)), screen));
+        Tab large = new Tab("1,000 nodes", console(new SampleOperator(new GeneratedCluster(1_000, 20_000)), screen));
+        Tab several =
+                new Tab("Sites", console(new SampleOperator(SampleSites.snapshot(GeneratedCluster.START)), screen));
         Tab drain = new Tab("Drain", new DrainPage());
         Tab controls = new Tab("Controls", new ControlsPage());
-        TabPane pages = new TabPane(console, several, drain, controls);
+        TabPane pages = new TabPane(console, large, several, drain, controls);
         pages.setTabClosingPolicy(TabPane.TabClosingPolicy.UNAVAILABLE);
-        mapContent.showScreen(wanted);
+
         pages.getSelectionModel()
                 .select(
                         switch (wanted) {
+                            case "large" -> large;
                             case "sites" -> several;
                             case "drain" -> drain;
                             case "controls" -> controls;
                             default -> console;
                         });
         return pages;
+    }
+
+    private ConsoleContent console(SampleOperator operator, ScreenName screen) {
+        ConsoleContent console = new ConsoleContent(
+                operator, operator.clock(), Platform::runLater, WindowCommands.onlyTheme(this::toggleTheme));
+        console.showConnection("sample content");
+        console.showScreen(screen);
+        consoles.add(console);
+        return console;
     }
 
     private void scheduleScreenshot(Scene shown) {
@@ -108,8 +118,7 @@ public final class GalleryApp extends Application {
     private void applyTheme(Theme next, Scene on) {
         theme = next;
         next.apply(on);
-        mapContent.showTheme(next);
-        sitesContent.showTheme(next);
+        consoles.forEach(console -> console.showTheme(next));
     }
 
     private String option(String name, String defaultValue) {
@@ -119,7 +128,6 @@ public final class GalleryApp extends Application {
 
     @Override
     public void stop() {
-        mapContent.close();
-        sitesContent.close();
+        consoles.forEach(ConsoleContent::close);
     }
 }

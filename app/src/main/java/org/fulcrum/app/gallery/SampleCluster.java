@@ -92,7 +92,7 @@ final class SampleCluster {
                 new Recommendation(
                         new ProcessKey("n2", 912),
                         "n2",
-                        "n3",
+                        "n1",
                         "leaves a crowded node",
                         74,
                         730 * MIB,

@@ -1,18 +1,21 @@
 package org.fulcrum.app.gallery;
 
 import java.time.Clock;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import javafx.util.Subscription;
+import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
@@ -22,22 +25,50 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 
-/** Operator that provides one sample snapshot. Refuses every order, because the gallery moves nothing. */
+/** Operator that provides sample snapshots. Refuses every order, because the gallery moves nothing. */
 final class SampleOperator implements Operator {
     private static final long ESTIMATED_BYTES = 96L << 20;
     private static final Reason SAMPLE_REFUSAL =
             Reason.blocker("sample", "this is the gallery: it shows sample data and moves nothing");
 
-    private final ClusterSnapshot snapshot;
+    private final List<Consumer<ClusterSnapshot>> listeners = new CopyOnWriteArrayList<>();
+    private final Archive archive;
+    private volatile ClusterSnapshot snapshot;
 
     /** Creates an operator with the default sample snapshot. */
     SampleOperator() {
-        this(SampleCluster.snapshot(Instant.EPOCH));
+        this(SampleCluster.snapshot(GeneratedCluster.START));
     }
 
     /** Creates an operator with the given snapshot. */
     SampleOperator(ClusterSnapshot snapshot) {
+        this(new GeneratedCluster(8, 24), snapshot);
+    }
+
+    /** Creates an operator with the first snapshot of a generated cluster. */
+    SampleOperator(GeneratedCluster cluster) {
+        this(cluster, cluster.snapshot(0));
+    }
+
+    private SampleOperator(GeneratedCluster past, ClusterSnapshot snapshot) {
         this.snapshot = snapshot;
+        this.archive = new SampleArchive(past, snapshot);
+    }
+
+    /** Passes a snapshot to the listeners, on the caller's thread. */
+    void publish(ClusterSnapshot next) {
+        snapshot = next;
+        listeners.forEach(listener -> listener.accept(next));
+    }
+
+    @Override
+    public Archive archive() {
+        return archive;
+    }
+
+    @Override
+    public CompletableFuture<NodeLoss> dismissLoss(String node) {
+        return refuse();
     }
 
     /**
@@ -55,7 +86,8 @@ final class SampleOperator implements Operator {
     @Override
     public Subscription subscribe(Consumer<ClusterSnapshot> listener) {
         listener.accept(snapshot);
-        return () -> {};
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
     }
 
     @Override

@@ -15,6 +15,7 @@ import javafx.scene.input.KeyCode;
 import javafx.scene.input.MouseButton;
 import javafx.stage.Stage;
 import org.fulcrum.app.ConsoleContent;
+import org.fulcrum.app.WindowCommands;
 import org.fulcrum.views.Display;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.Theme;
@@ -44,7 +45,8 @@ class ConsoleWindowTest {
     @Start
     void start(Stage stage) {
         SampleOperator operator = new SampleOperator();
-        console = new ConsoleContent(operator, operator.clock(), Platform::runLater, this::toggleTheme);
+        console = new ConsoleContent(
+                operator, operator.clock(), Platform::runLater, WindowCommands.onlyTheme(this::toggleTheme));
         console.showConnection("sample content");
         scene = new Scene(console, 1280, 860);
         currentTheme.apply(scene);
@@ -88,13 +90,13 @@ class ConsoleWindowTest {
     @EnumSource(Theme.class)
     void theProcessTableListsAndFiltersProcesses(Theme theme, FxRobot robot) throws TimeoutException, IOException {
         switchTo(theme, robot);
-        robot.clickOn("#screen-processes");
+        robot.clickOn("#screen-programs");
         TableView<?> table = robot.lookup("#process-table").queryTableView();
         assertEquals(9, table.getItems().size());
         saveScreenshot(robot, scene, "processes-" + theme.lowerCaseName());
         robot.clickOn("#process-filter").write("lmp");
         until(() -> table.getItems().size() == 2);
-        robot.clickOn("#screen-map");
+        robot.clickOn("#screen-overview");
         until(() -> robot.lookup("#card-n1").tryQuery().isPresent());
     }
 

@@ -12,6 +12,7 @@ import javafx.scene.Scene;
 import javafx.scene.input.KeyCode;
 import javafx.stage.Stage;
 import org.fulcrum.app.ConsoleContent;
+import org.fulcrum.app.WindowCommands;
 import org.fulcrum.views.Display;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.Theme;
@@ -38,7 +39,8 @@ class SitesWindowTest {
     @Start
     void start(Stage stage) {
         SampleOperator operator = new SampleOperator(SampleSites.snapshot(Instant.EPOCH));
-        console = new ConsoleContent(operator, operator.clock(), Platform::runLater, () -> {});
+        console =
+                new ConsoleContent(operator, operator.clock(), Platform::runLater, WindowCommands.onlyTheme(() -> {}));
         console.showConnection("sample content");
         scene = new Scene(console, 1280, 860);
         Windows.open(stage, scene);
@@ -58,7 +60,7 @@ class SitesWindowTest {
 
         robot.interact(() -> robot.lookup("#lane-physics").query().requestFocus());
         robot.type(KeyCode.D);
-        until(() -> text(robot, "#detach-headline").startsWith("1 local process at physics"));
+        until(() -> text(robot, "#detach-headline").startsWith("1 local program at physics"));
         saveScreenshot(robot, scene, "detach-" + theme.lowerCaseName());
         until(() -> robot.lookup("#detach-confirm").query().isFocused());
         robot.type(KeyCode.ENTER);
@@ -70,7 +72,7 @@ class SitesWindowTest {
         robot.interact(() -> robot.lookup("#lane-chemistry").query().requestFocus());
         saveScreenshot(robot, scene, "lanes-below-" + theme.lowerCaseName());
         robot.type(KeyCode.D);
-        until(() -> text(robot, "#detach-headline").startsWith("1 of 1 process not home yet"));
+        until(() -> text(robot, "#detach-headline").startsWith("1 of 1 program not home yet"));
         saveScreenshot(robot, scene, "detaching-" + theme.lowerCaseName());
         robot.type(KeyCode.ESCAPE);
     }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.Waits;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,12 +115,20 @@ class AdministratorTest {
 
             List<Process> programs = List.of(startBusyProgram(lab), startBusyProgram(lab));
             console.press("#screen-decisions");
-            console.see(".decision-apply");
+            String button = console.id(".decision-apply");
             assertEquals(List.of("n1", "n1"), nodes(lab), "no program may move automatically");
             console.picture(PICTURES.resolve("real-decisions.png"));
-            console.press(".decision-apply");
+            console.press("#" + button);
             until("one program has moved", () -> nodes(lab).equals(List.of("n1", "n2")));
-            console.read(".toast", "moved from n1 to n2");
+            int shownPid = Integer.parseInt(button.substring("apply-n1-".length()));
+            assertEquals(
+                    "n2",
+                    LabNode.of(lab, "n1")
+                            .process("n1", shownPid)
+                            .orElseThrow()
+                            .get("node")
+                            .getAsString());
+            console.read(".toast", "(n1:" + shownPid + ") moved from n1 to n2");
 
             lab.exec("n1", "touch", "/tmp/enough").requireSuccess();
             for (Process program : programs) {

@@ -55,6 +55,26 @@ final class ConsoleAtDesk implements AutoCloseable {
         send("drag", selector, target);
     }
 
+    /** Waits until the window shows no element that matches the selector. */
+    void awaitGone(String selector) {
+        send("gone", selector);
+    }
+
+    /** Waits for an element and returns its ID. */
+    String id(String selector) {
+        return send("id", selector);
+    }
+
+    /** Waits for an element and adds it to the selection with Ctrl and a click. */
+    void addToSelection(String selector) {
+        send("add", selector);
+    }
+
+    /** Presses Ctrl and a key. */
+    void shortcut(String key) {
+        send("shortcut", key);
+    }
+
     /** Releases the mouse button and so drops the dragged element. */
     void drop() {
         send("drop");

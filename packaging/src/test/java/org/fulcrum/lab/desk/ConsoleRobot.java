@@ -84,7 +84,16 @@ final class ConsoleRobot {
                 Node target = await(words.get(2));
                 robot.drag(await(words.get(1))).moveTo(target);
             }
+            case "gone" ->
+                awaitFound(() -> Optional.of(true)
+                        .filter(unused -> findVisible(words.get(1)).isEmpty()));
+            case "id" -> {
+                return await(words.get(1)).getId();
+            }
             case "drop" -> robot.drop();
+            case "add" ->
+                robot.press(KeyCode.CONTROL).clickOn(await(words.get(1))).release(KeyCode.CONTROL);
+            case "shortcut" -> robot.push(KeyCode.CONTROL, KeyCode.valueOf(words.get(1)));
             case "press" -> press(words.get(1));
             case "menu" -> robot.rightClickOn(await(words.get(1)));
             case "write" -> robot.clickOn(await(words.get(1))).write(words.get(2));

@@ -48,19 +48,19 @@ class DetachTest {
                 console.see("#card-n3 " + chipOfA);
                 until("the program of b has moved to n1", () -> tryMove(lab, pid(lab, "n3"), "n1"));
                 console.see("#card-n1 " + chipOfB);
-                console.read("#lane-b .lane-away", "1 guest here, 1 local process there");
+                console.read("#lane-b .lane-away", "1 guest here, 1 local program there");
                 programOfA.awaitMore(3);
                 programOfB.awaitMore(3);
                 savePictures(console, "real-lanes");
 
                 console.type("#lane-b", "D");
-                console.read("#detach-headline", "1 local process at b and 1 guest from b will move home.");
+                console.read("#detach-headline", "1 local program at b and 1 guest from b will move home.");
                 savePictures(console, "real-detach-asks");
                 assertEquals("n3", node(lab, "n1"), "opening the dialog must not move programs");
                 assertTrue(attached(lab, "n1"), "opening the dialog must not detach the site");
 
                 console.press("#detach-confirm");
-                console.read("#detach-headline", "No local process runs at b any more, and no guest from b runs here.");
+                console.read("#detach-headline", "No local program runs at b any more, and no guest from b runs here.");
                 assertEquals("n1", node(lab, "n1"));
                 assertEquals("n3", node(lab, "n3"));
                 until("n2 knows that b is detached", () -> !attached(lab, "n2"));

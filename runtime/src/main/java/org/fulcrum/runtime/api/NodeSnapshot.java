@@ -63,9 +63,4 @@ public record NodeSnapshot(
     public double demandPerCpu() {
         return cpuCount <= 0 ? demand : demand / cpuCount;
     }
-
-    /** Returns the number of runnable threads per processor. */
-    public double loadPerCpu() {
-        return cpuCount <= 0 ? load : load / cpuCount;
-    }
 }

@@ -78,14 +78,10 @@ public interface Operator {
      * Removes the death of a node from the snapshots of all members. Requires the role operator. The future may fail
      * with {@link OperatorException}.
      */
-    default CompletableFuture<NodeLoss> dismissLoss(String node) {
-        throw new UnsupportedOperationException();
-    }
+    CompletableFuture<NodeLoss> dismissLoss(String node);
 
     /** Returns the past of the local site. */
-    default Archive archive() {
-        throw new UnsupportedOperationException();
-    }
+    Archive archive();
 
     /** An active subscription to snapshots. */
     interface Subscription extends AutoCloseable {

@@ -1,69 +1,101 @@
 package org.fulcrum.views.activity;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.views.decisions.ReasonText;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.MoveProgress;
+import org.fulcrum.views.kit.SnapshotIndex;
 
-/**
- * Converts the activities of a snapshot to rows of text. An activity is a move that is in progress or has recently
- * ended.
- */
+/** Converts the recent moves and the deaths of nodes in a snapshot to rows of text. */
 public final class ActivityModel {
-    /** State of a move. */
+    private static final int COMMAND_CHARACTERS = 28;
+
+    /** State of a row. */
     public enum State {
         /** The move is in progress. */
         RUNNING,
-        /** The process now runs on the target node. */
+        /** The program now runs on the target node. */
         SUCCEEDED,
-        /** The process was not moved. It continues on its old node, or it has ended. */
+        /** The move succeeded, and the program has ended since. */
+        ENDED,
+        /** The program was not moved. It continues on its old node, or it has ended. */
         FAILED,
-        /** The process is lost: its only running copy is gone. */
+        /** The program or the node is gone. */
         LOST
     }
 
     /**
-     * One move, as text for one row.
+     * One move or death, as text for one row.
      *
-     * @param key key of the move, unique in the cluster
-     * @param state state of the move
-     * @param process short command and key of the process
+     * @param key key of the row, unique in the cluster
+     * @param state state of the row
+     * @param process short command and key of the program, or the name of the dead node
      * @param route source node and target node
      * @param progress progress of the move, 0 to 1; negative while the amount of memory is unknown
      * @param detail current step and bytes sent, or the result; also the reason if a node ordered the move
-     *     automatically
-     * @param age time since the move was ordered
+     * @param ageMillis time since the move was ordered or the node died
      */
     public record Row(
-            String key, State state, String process, String route, double progress, String detail, String age) {}
-
-    /** Returns one row per move in the snapshot, newest first. */
-    public List<Row> rows(ClusterSnapshot snapshot) {
-        return snapshot.activities().stream().map(a -> row(a, snapshot)).toList();
+            String key, State state, String process, String route, double progress, String detail, long ageMillis) {
+        /** Returns the age as text. */
+        public String age() {
+            return Formats.age(ageMillis) + " ago";
+        }
     }
 
-    private static Row row(Activity activity, ClusterSnapshot snapshot) {
-        String command = snapshot.process(activity.process())
-                .map(p -> Formats.shortCommand(p.command(), 28) + "  ")
-                .orElse("");
+    /** Returns one row per move and per death in the snapshot, newest first. */
+    public List<Row> rows(SnapshotIndex cluster) {
+        ClusterSnapshot snapshot = cluster.snapshot();
+        return Stream.concat(
+                        snapshot.activities().stream().map(move -> row(move, cluster)),
+                        snapshot.losses().stream().map(loss -> row(loss, snapshot.takenAt())))
+                .sorted(Comparator.comparingLong(Row::ageMillis))
+                .toList();
+    }
+
+    private static Row row(NodeLoss loss, Instant now) {
+        String lost = loss.programs().isEmpty()
+                ? ""
+                : "; " + Formats.quantity(loss.programs().size(), "program") + " lost";
         return new Row(
-                activity.process().home() + "#" + activity.id(),
-                state(activity.result()),
-                command + activity.process(),
-                activity.from() + " → " + activity.to(),
-                activity.result().isPresent() ? 1 : MoveProgress.fraction(activity),
-                detail(activity),
-                Formats.age(activity.ageMillis()) + " ago");
+                loss.node(),
+                State.LOST,
+                "node " + loss.node(),
+                "",
+                1,
+                "died" + lost + (loss.back() ? "; runs again" : ""),
+                Math.max(0, Duration.between(loss.since(), now).toMillis()));
     }
 
-    private static State state(Optional<MoveResult> result) {
+    private static Row row(Activity move, SnapshotIndex cluster) {
+        Optional<ProcessSnapshot> program = cluster.snapshot().process(move.process());
+        Optional<String> lostWith = Optional.ofNullable(cluster.lostPrograms().get(move.process()));
+        return new Row(
+                move.process().home() + "#" + move.id(),
+                lostWith.isPresent() ? State.LOST : state(move.result(), program.isPresent()),
+                program.map(p -> Formats.shortCommand(p.command(), COMMAND_CHARACTERS) + "  ")
+                                .orElse("")
+                        + move.process(),
+                move.from() + " → " + move.to(),
+                move.result().isPresent() ? 1 : MoveProgress.fraction(move),
+                lostWith.map(node -> "lost with " + node + "; before that ").orElse("") + detail(move),
+                move.ageMillis());
+    }
+
+    private static State state(Optional<MoveResult> result, boolean stillRuns) {
         return switch (result.orElse(null)) {
             case null -> State.RUNNING;
-            case MoveResult.Moved moved -> State.SUCCEEDED;
+            case MoveResult.Moved moved -> stillRuns ? State.SUCCEEDED : State.ENDED;
             case MoveResult.Lost lost -> State.LOST;
             case MoveResult.Refused refused -> State.FAILED;
             case MoveResult.RolledBack back -> State.FAILED;
@@ -74,8 +106,10 @@ public final class ActivityModel {
     /** Returns the progress or the result of a move. Adds the reason if a node ordered the move automatically. */
     private static String detail(Activity activity) {
         String state = activity.result().map(Formats::result).orElseGet(() -> MoveProgress.text(activity));
-        return activity.reason().isEmpty()
-                ? state
-                : state + PlainText.of("; automatic move: the process " + activity.reason());
+        if (activity.reason().isEmpty()) {
+            return state;
+        }
+        String cause = activity.askedBy().isEmpty() ? "; automatic move: the program " : "; the program ";
+        return state + cause + ReasonText.of(activity.reason());
     }
 }

@@ -1,8 +1,12 @@
 package org.fulcrum.views.activity;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import javafx.collections.FXCollections;
 import javafx.collections.ObservableList;
+import javafx.css.PseudoClass;
 import javafx.geometry.Pos;
 import javafx.scene.control.Label;
 import javafx.scene.control.ListCell;
@@ -12,44 +16,63 @@ import javafx.scene.control.Tooltip;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
-import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.activity.ActivityModel.Row;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.ListSync;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
-/** List of the moves that are in progress or have recently ended. */
+/** List of the moves that are in progress or have recently ended, and of the deaths of nodes. */
 public final class ActivityView extends VBox {
-    private static final double ROW_HEIGHT = 28;
-    private static final double HEIGHT = 150;
+    private static final double ROW_HEIGHT = 24;
+    private static final double FRAME_HEIGHT = 34;
 
+    private final ListView<Row> list = new ListView<>();
     private final ActivityModel model = new ActivityModel();
     private final ObservableList<Row> rows = FXCollections.observableArrayList();
     private final Label title = Controls.label("section-title", "Activity");
 
     /** Creates an empty list. */
     public ActivityView() {
-        super(6);
+        super(2);
         getStyleClass().add("activity-view");
-        ListView<Row> list = new ListView<>(rows);
+        list.setItems(rows);
         list.setId("activity-list");
         list.setCellFactory(view -> new RowCell());
         list.setFixedCellSize(ROW_HEIGHT);
         Label emptyText = Controls.label(
-                "placeholder-text", "No moves yet. Drag a process onto another node, or focus it and press M.");
+                "placeholder-text", "No moves yet. Drag a program onto another node, or focus it and press M.");
         list.setPlaceholder(emptyText);
         list.setAccessibleText("moves, newest first");
         VBox.setVgrow(list, Priority.ALWAYS);
-        setPrefHeight(HEIGHT);
-        setMinHeight(HEIGHT);
+
         getChildren().addAll(title, list);
     }
 
-    /** Shows the moves of a snapshot. */
-    public void show(ClusterSnapshot snapshot) {
-        List<Row> latest = model.rows(snapshot);
-        ListSync.syncValues(rows, latest, Row::key);
+    /** Sets the number of rows that are visible without scrolling. */
+    public void setVisibleRows(int count) {
+        setMinHeight(FRAME_HEIGHT + count * ROW_HEIGHT);
+        setPrefHeight(getMinHeight());
+    }
+
+    /** Shows the moves and deaths of a snapshot. While the pointer is over the list, its rows keep their places. */
+    public void show(SnapshotIndex cluster) {
+        List<Row> latest = model.rows(cluster);
+        Row selected = list.getSelectionModel().getSelectedItem();
+        if (list.isHover() && !rows.isEmpty()) {
+            Map<String, Row> byKey = new HashMap<>();
+            latest.forEach(row -> byKey.put(row.key(), row));
+            rows.setAll(
+                    rows.stream().map(row -> byKey.getOrDefault(row.key(), row)).toList());
+        } else {
+            rows.setAll(latest);
+        }
+        if (selected != null) {
+            rows.stream()
+                    .filter(row -> row.key().equals(selected.key()))
+                    .findFirst()
+                    .ifPresent(list.getSelectionModel()::select);
+        }
         long running = latest.stream()
                 .filter(row -> row.state() == ActivityModel.State.RUNNING)
                 .count();
@@ -59,7 +82,7 @@ public final class ActivityView extends VBox {
     private static final class RowCell extends ListCell<Row> {
         private final FontIcon icon = new FontIcon(Feather.REFRESH_CW);
         private final Label process = column(280, "figure");
-        private final Label route = column(110, "figure");
+        private final Label route = column(140, "figure");
         private final ProgressBar progress = new ProgressBar();
         private final Label detail = column(200, "figure");
         private final Tooltip tooltip = new Tooltip();
@@ -69,6 +92,7 @@ public final class ActivityView extends VBox {
         RowCell() {
             icon.getStyleClass().add("activity-icon");
             progress.getStyleClass().add("move-progress");
+            Controls.collapseWhenHidden(progress);
             progress.setMinWidth(110);
             progress.setPrefWidth(110);
             detail.setMaxWidth(Double.MAX_VALUE);
@@ -105,11 +129,10 @@ public final class ActivityView extends VBox {
             tooltip.setText(row.detail());
             age.setText(row.age());
             icon.setIconCode(icon(row.state()));
-            icon.getStyleClass()
-                    .setAll(
-                            "ikonli-font-icon",
-                            "activity-icon",
-                            row.state().name().toLowerCase(java.util.Locale.ROOT));
+            for (ActivityModel.State state : ActivityModel.State.values()) {
+                icon.pseudoClassStateChanged(
+                        PseudoClass.getPseudoClass(state.name().toLowerCase(Locale.ROOT)), state == row.state());
+            }
             setAccessibleText(row.process() + ", " + row.route() + ", " + row.detail());
         }
 
@@ -117,6 +140,7 @@ public final class ActivityView extends VBox {
             return switch (state) {
                 case RUNNING -> Feather.REFRESH_CW;
                 case SUCCEEDED -> Feather.CHECK_CIRCLE;
+                case ENDED -> Feather.STOP_CIRCLE;
                 case FAILED -> Feather.ALERT_TRIANGLE;
                 case LOST -> Feather.X_OCTAGON;
             };

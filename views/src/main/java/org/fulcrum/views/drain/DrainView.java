@@ -96,8 +96,7 @@ public final class DrainView extends PlanView {
     protected void render(String node) {
         DrainStage stage = model.stage();
         NodeAvailability availability = model.availability();
-        badge.show(stage == DrainStage.DEAD ? NodeAvailability.OPEN : availability);
-        SwitchOffLabel.markBadge(badge, model.isSafeToSwitchOff());
+        badge.show(stage == DrainStage.DEAD ? NodeAvailability.OPEN : availability, model.isSafeToSwitchOff());
         switchOff.show(model.switchOffText(), model.isSafeToSwitchOff());
         showIfAny(stateDescription, availability.isOpen() ? "" : Formats.order(availability, ZoneId.systemDefault()));
         showState(

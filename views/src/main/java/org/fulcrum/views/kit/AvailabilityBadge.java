@@ -26,22 +26,22 @@ public final class AvailabilityBadge extends Label {
         setTooltip(tooltip);
         setMinWidth(USE_PREF_SIZE);
         managedProperty().bind(visibleProperty());
-        show(NodeAvailability.OPEN);
+        show(NodeAvailability.OPEN, false);
     }
 
-    /** Shows the availability of a node. */
-    public void show(NodeAvailability availability) {
+    /** Shows the availability of a node. A drained node is green only if its machine can be switched off. */
+    public void show(NodeAvailability availability, boolean canSwitchOff) {
         setVisible(!availability.isOpen());
         setText(Formats.availability(availability));
         icon.setIconCode(
                 switch (availability.state()) {
                     case OPEN, CORDONED -> Feather.LOCK;
                     case DRAINING -> Feather.LOG_OUT;
-                    case DRAINED -> Feather.CHECK_CIRCLE;
+                    case DRAINED -> canSwitchOff ? Feather.CHECK_CIRCLE : Feather.ALERT_TRIANGLE;
                 });
         tooltip.setText(PlainText.of(availability.describe()));
         setAccessibleText(PlainText.of(availability.describe()));
         pseudoClassStateChanged(DRAINING, availability.state() == NodeAvailability.State.DRAINING);
-        pseudoClassStateChanged(DRAINED, availability.state() == NodeAvailability.State.DRAINED);
+        pseudoClassStateChanged(DRAINED, canSwitchOff && availability.state() == NodeAvailability.State.DRAINED);
     }
 }

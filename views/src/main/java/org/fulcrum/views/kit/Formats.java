@@ -11,7 +11,6 @@ import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Residency;
 
@@ -94,11 +93,6 @@ public final class Formats {
     /** Formats a percentage. A negative value means unknown. */
     public static String percent(double percent) {
         return percent < 0 || Double.isNaN(percent) ? UNKNOWN : fixed(percent, percent < 9.95 ? 1 : 0) + " %";
-    }
-
-    /** Formats the load of a node, in runnable threads per processor. */
-    public static String loadPerCpu(NodeSnapshot node) {
-        return String.format(Locale.ROOT, "%.2f per CPU", node.loadPerCpu());
     }
 
     /** Formats a count with commas between thousands. */

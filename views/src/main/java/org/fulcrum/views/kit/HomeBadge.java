@@ -1,9 +1,13 @@
 package org.fulcrum.views.kit;
 
 import javafx.scene.control.Label;
+import javafx.scene.control.OverrunStyle;
 
 /** Label with the name of a home node, on the colour of that node. */
 public final class HomeBadge extends Label {
+    private static final int MAX_WHOLE_CHARACTERS = 10;
+    private static final double SHORTENED_WIDTH = 88;
+
     private final HomePalette palette;
     private String home = "";
 
@@ -11,6 +15,8 @@ public final class HomeBadge extends Label {
     public HomeBadge(HomePalette palette) {
         this.palette = palette;
         getStyleClass().add("home-badge");
+        // The names of a cluster's nodes usually differ at their end.
+        setTextOverrun(OverrunStyle.LEADING_ELLIPSIS);
     }
 
     /** Shows the name and colour of a home node. */
@@ -22,6 +28,8 @@ public final class HomeBadge extends Label {
         getStyleClass().add(palette.styleClass(name));
         home = name;
         setText(name);
+        setMinWidth(name.length() > MAX_WHOLE_CHARACTERS ? SHORTENED_WIDTH : USE_PREF_SIZE);
+        setMaxWidth(getMinWidth());
         setAccessibleText("home " + name);
     }
 }

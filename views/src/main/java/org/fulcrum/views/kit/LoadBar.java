@@ -10,6 +10,12 @@ import javafx.scene.layout.Region;
  * next to the bar, so that colour is not the only signal.
  */
 public final class LoadBar extends Region {
+    /** Wanted processors per processor from which a node counts as busy. */
+    public static final double BUSY = 0.85;
+
+    /** Wanted processors per processor from which programs must wait. A node that is merely full stays below. */
+    public static final double CROWDED = 1.1;
+
     private static final PseudoClass HIGH = PseudoClass.getPseudoClass("high");
     private static final PseudoClass OVER = PseudoClass.getPseudoClass("over");
     private static final double HEIGHT = 8;
@@ -43,11 +49,11 @@ public final class LoadBar extends Region {
     }
 
     /**
-     * Creates a bar for the load per processor. The bar is full at 2 runnable threads per processor and has a mark at
-     * 1.
+     * Creates a bar for the wanted processors per processor. The bar is full at 2, and has a mark where crowding
+     * begins.
      */
     public static LoadBar forLoad() {
-        return new LoadBar(2, 0.85, 1);
+        return new LoadBar(2, BUSY, CROWDED);
     }
 
     /** Creates a bar for the used fraction, 0 to 1, of a resource that must not run out, such as memory. */

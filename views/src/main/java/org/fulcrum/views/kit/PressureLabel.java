@@ -15,7 +15,7 @@ public final class PressureLabel extends HBox {
 
     private static final PseudoClass HIGH = PseudoClass.getPseudoClass("high");
 
-    private static final double WIDTH = 92;
+    private static final double WIDTH = 64;
 
     private final String resource;
     private final Label figure = Controls.label("figure");
@@ -33,7 +33,12 @@ public final class PressureLabel extends HBox {
 
     /** Shows a pressure in percent. A negative value means that the kernel has no PSI. */
     public void show(double percent) {
-        boolean high = percent >= HIGH_PERCENT;
+        show(percent, true);
+    }
+
+    /** Shows a pressure in percent, and marks a high value only if it {@code matters} now. */
+    public void show(double percent, boolean matters) {
+        boolean high = matters && percent >= HIGH_PERCENT;
         figure.setText(Formats.percent(percent) + (high ? " !" : ""));
         pseudoClassStateChanged(HIGH, high);
         setAccessibleText(resource + " pressure " + Formats.percent(percent));

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * takes the latest snapshot. So a slow display skips snapshots instead of showing old ones.
  */
 public final class SnapshotFeed implements AutoCloseable {
-    private final AtomicReference<@Nullable ClusterSnapshot> pending = new AtomicReference<>();
+    private final AtomicReference<@Nullable SnapshotIndex> pending = new AtomicReference<>();
     private final Executor fxThread;
-    private final Consumer<ClusterSnapshot> listener;
+    private final Consumer<SnapshotIndex> listener;
     private final Operator.Subscription subscription;
     private volatile boolean closed;
 
@@ -24,20 +24,20 @@ public final class SnapshotFeed implements AutoCloseable {
      * @param fxThread executor that runs tasks on the JavaFX thread, for example {@code Platform::runLater}
      * @param listener called on the JavaFX thread with each delivered snapshot
      */
-    public SnapshotFeed(Operator operator, Executor fxThread, Consumer<ClusterSnapshot> listener) {
+    public SnapshotFeed(Operator operator, Executor fxThread, Consumer<SnapshotIndex> listener) {
         this.fxThread = fxThread;
         this.listener = listener;
         this.subscription = operator.subscribe(this::offer);
     }
 
     private void offer(ClusterSnapshot snapshot) {
-        if (pending.getAndSet(snapshot) == null) {
+        if (pending.getAndSet(new SnapshotIndex(snapshot)) == null) {
             fxThread.execute(this::deliver);
         }
     }
 
     private void deliver() {
-        ClusterSnapshot snapshot = pending.getAndSet(null);
+        SnapshotIndex snapshot = pending.getAndSet(null);
         if (snapshot != null && !closed) {
             listener.accept(snapshot);
         }

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.SiteSnapshot;
 
 /**
  * A snapshot with its programs grouped by node. {@link SnapshotFeed} builds the index before it reaches the JavaFX
@@ -27,6 +28,7 @@ public final class SnapshotIndex {
     private final Map<String, List<ProcessSnapshot>> programsByNode = new HashMap<>();
     private final Map<String, List<ProcessSnapshot>> awayByHome = new HashMap<>();
     private final int awayCount;
+    private final int runningCount;
 
     /** Builds the index of a snapshot. */
     public SnapshotIndex(ClusterSnapshot snapshot) {
@@ -53,6 +55,7 @@ public final class SnapshotIndex {
             }
         }
         awayCount = away;
+        runningCount = programsByNode.values().stream().mapToInt(List::size).sum();
         programsByNode.replaceAll((node, programs) -> List.copyOf(programs));
         awayByHome.replaceAll((node, programs) -> List.copyOf(programs));
     }
@@ -66,7 +69,9 @@ public final class SnapshotIndex {
         return snapshot;
     }
 
-    /** Returns the nodes without observers, sorted by name. A dead node is among them while its last report is known. */
+    /**
+     * Returns the nodes without observers, sorted by name. A dead node is among them while its last report is known.
+     */
     public List<NodeSnapshot> nodes() {
         return nodes;
     }
@@ -107,6 +112,37 @@ public final class SnapshotIndex {
     /** Returns the programs that run elsewhere and need this node as their home. */
     public List<ProcessSnapshot> programsAwayFrom(String home) {
         return awayByHome.getOrDefault(home, List.of());
+    }
+
+    /** Returns the programs whose node is not in the snapshot. */
+    public List<ProcessSnapshot> programsOnAbsentNodes() {
+        return programsByNode.entrySet().stream()
+                .filter(group -> !nodesByName.containsKey(group.getKey()))
+                .flatMap(group -> group.getValue().stream())
+                .sorted(Comparator.comparing(ProcessSnapshot::key))
+                .toList();
+    }
+
+    /** Returns the nodes of the local site that are not dead, sorted by name. */
+    public List<NodeSnapshot> presentNodes() {
+        Optional<String> site = localSite();
+        return nodes.stream()
+                .filter(node ->
+                        !isDead(node.name()) && (site.isEmpty() || site.get().equals(node.site())))
+                .toList();
+    }
+
+    /** Returns the name of the local site, which is also the name of the cluster. */
+    public Optional<String> localSite() {
+        return snapshot.sites().stream()
+                .filter(SiteSnapshot::local)
+                .map(SiteSnapshot::name)
+                .findFirst();
+    }
+
+    /** Returns the number of programs that are not lost. */
+    public int runningCount() {
+        return runningCount;
     }
 
     /** Returns the number of programs that run away from home. */

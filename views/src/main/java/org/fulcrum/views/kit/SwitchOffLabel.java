@@ -25,9 +25,4 @@ public final class SwitchOffLabel extends Label {
         setVisible(!text.isEmpty());
         pseudoClassStateChanged(NEEDED, !safe);
     }
-
-    /** Removes the green from the badge of a drained node while programs may still need the node. */
-    public static void markBadge(AvailabilityBadge badge, boolean safe) {
-        badge.pseudoClassStateChanged(NEEDED, !safe);
-    }
 }

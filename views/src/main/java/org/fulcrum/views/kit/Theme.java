@@ -26,7 +26,13 @@ public enum Theme {
     /** Applies this theme to a scene. The Primer stylesheet applies to all windows of the program. */
     public void apply(Scene scene) {
         Application.setUserAgentStylesheet(base);
-        scene.getStylesheets().setAll(sheet("bridge.css"), sheet(colours), sheet("fulcrum.css"), sheet("screens.css"));
+        scene.getStylesheets()
+                .setAll(
+                        sheet("bridge.css"),
+                        sheet(colours),
+                        sheet("fulcrum.css"),
+                        sheet("overview.css"),
+                        sheet("screens.css"));
     }
 
     /** Returns the other theme. */

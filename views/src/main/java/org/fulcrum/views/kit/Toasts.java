@@ -14,15 +14,16 @@ import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
 /**
- * Shows notices in a corner on top of the screens, newest first. Neutral and success notices disappear after 8 s.
- * Warning and danger notices stay until the user closes them. At most {@value #MAX_NOTICES} notices are shown; a new
- * notice then removes the oldest. The notices are part of the scene and do not open a window.
+ * Shows notices in a corner on top of the screens, newest first. Neutral and success notices disappear after 8 s,
+ * warnings after 20 s. Notices of a loss stay until the user closes them. At most {@value #MAX_NOTICES} notices are
+ * shown; a new notice then removes the oldest. The notices are part of the scene and do not open a window.
  */
 public final class Toasts extends VBox implements Notice.Board {
     /** Max number of notices shown at the same time. */
     public static final int MAX_NOTICES = 4;
 
     private static final Duration DISPLAY_TIME = Duration.seconds(8);
+    private static final Duration WARNING_TIME = Duration.seconds(20);
 
     /** Creates an empty list of notices. */
     public Toasts() {
@@ -44,8 +45,8 @@ public final class Toasts extends VBox implements Notice.Board {
         if (getChildren().size() > MAX_NOTICES) {
             getChildren().removeLast();
         }
-        if (notice.tone() == Notice.Tone.SUCCESS || notice.tone() == Notice.Tone.NEUTRAL) {
-            removeAfterDelay(toast);
+        if (notice.tone() != Notice.Tone.DANGER) {
+            removeAfter(notice.tone() == Notice.Tone.WARNING ? WARNING_TIME : DISPLAY_TIME, toast);
         }
     }
 
@@ -58,9 +59,16 @@ public final class Toasts extends VBox implements Notice.Board {
         return button;
     }
 
-    private void removeAfterDelay(Notification toast) {
-        PauseTransition stay = new PauseTransition(DISPLAY_TIME);
-        stay.setOnFinished(event -> getChildren().remove(toast));
+    private void removeAfter(Duration delay, Notification toast) {
+        PauseTransition stay = new PauseTransition(delay);
+        stay.setOnFinished(event -> {
+            // Otherwise a click that is meant for the notice would hit the screen behind it.
+            if (toast.isHover() && toast.getParent() != null) {
+                stay.playFromStart();
+            } else {
+                getChildren().remove(toast);
+            }
+        });
         stay.play();
     }
 
@@ -73,7 +81,8 @@ public final class Toasts extends VBox implements Notice.Board {
         };
     }
 
-    private static Feather icon(Notice.Tone tone) {
+    /** Returns the icon of a tone. */
+    public static Feather icon(Notice.Tone tone) {
         return switch (tone) {
             case NEUTRAL -> Feather.INFO;
             case SUCCESS -> Feather.CHECK_CIRCLE;

@@ -1,44 +1,52 @@
 package org.fulcrum.views.map;
 
-import javafx.application.Platform;
+import java.util.Optional;
+import java.util.function.Function;
 import javafx.event.EventHandler;
 import javafx.geometry.Point2D;
 import javafx.scene.Scene;
-import javafx.scene.SnapshotParameters;
-import javafx.scene.image.ImageView;
+import javafx.scene.control.Label;
 import javafx.scene.input.KeyCode;
 import javafx.scene.input.KeyEvent;
 import javafx.scene.input.MouseButton;
 import javafx.scene.input.MouseEvent;
 import javafx.scene.layout.Pane;
-import javafx.scene.paint.Color;
+import org.fulcrum.views.kit.Controls;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the user drag the chip of a process onto the card of a node. Uses JavaFX's full press-drag-release gesture. An
- * image of the chip, called the ghost, follows the mouse pointer in an overlay.
+ * Lets the user drag programs onto a card or a tile. A label, called the ghost, follows the mouse pointer in an
+ * overlay.
  *
- * <p>The scene handles the release of the mouse button, not the chip. During a drag, a snapshot can move the chip to
- * another card or remove it, and then the chip receives no release event. The release event can arrive before the card
- * receives its drop event. So the release handler ends the drag later, with {@code Platform.runLater}.
+ * <p>The scene handles the mouse events, not the pressed control. That control can leave the scene during the drag, for
+ * example a row of another screen. Tiles are no controls, so the map finds the target by its position.
  */
 final class DragGesture {
-    private static final double OFFSET = 10;
+    private static final double OFFSET = 12;
 
     private final MapController controller;
     private final MapModel model;
     private final Pane overlay;
     private final Viewport viewport;
-    private final ImageView ghost = new ImageView();
-    private final EventHandler<MouseEvent> dragHandler = this::moveGhost;
-    private final EventHandler<MouseEvent> releaseHandler = this::release;
+    private final Function<Point2D, Optional<String>> nodeAt;
+    private final Label ghost = Controls.label("drag-ghost");
+    private final EventHandler<MouseEvent> dragHandler = this::dragged;
+    private final EventHandler<MouseEvent> releaseHandler = this::released;
     private final EventHandler<KeyEvent> keyHandler = this::escape;
+    private @Nullable Point2D pointer;
 
-    DragGesture(MapController controller, MapModel model, Pane overlay, Viewport viewport) {
+    /** Creates the gesture. {@code nodeAt} returns the node at a point of the scene. */
+    DragGesture(
+            MapController controller,
+            MapModel model,
+            Pane overlay,
+            Viewport viewport,
+            Function<Point2D, Optional<String>> nodeAt) {
         this.controller = controller;
         this.model = model;
         this.overlay = overlay;
         this.viewport = viewport;
-        ghost.getStyleClass().add("drag-ghost");
+        this.nodeAt = nodeAt;
         ghost.setId("drag-ghost");
         ghost.setVisible(false);
         overlay.getChildren().add(ghost);
@@ -59,52 +67,55 @@ final class DragGesture {
         controller.cancelDrag();
     }
 
-    /** Makes a chip draggable. */
+    /** Makes a chip draggable, together with the selection that it belongs to. */
     void makeDraggable(ProcessChip chip) {
         chip.setOnDragDetected(event -> {
-            if (event.getButton() == MouseButton.PRIMARY) {
-                start(chip, event);
-                event.consume();
+            if (event.getButton() == MouseButton.PRIMARY
+                    && !model.showsPast()
+                    && controller.startDrag(model.groupOf(chip.key()))) {
+                dragged(event);
             }
+            event.consume();
         });
     }
 
-    private void start(ProcessChip chip, MouseEvent event) {
-        SnapshotParameters parameters = new SnapshotParameters();
-        parameters.setFill(Color.TRANSPARENT);
-        ghost.setImage(chip.snapshot(parameters, null));
-        if (controller.startDrag(chip.key())) {
-            chip.startFullDrag();
-            moveGhost(event);
-        }
-    }
-
-    /** Lets the user drop chips onto a card. */
-    void makeDropTarget(NodeCard card) {
-        card.setOnMouseDragEntered(event -> controller.hover(card.name()));
-        card.setOnMouseDragExited(event -> controller.endHover(card.name()));
-        card.setOnMouseDragReleased(event -> controller.drop(card.name()));
-    }
-
-    /** Shows the ghost while the model contains a dragged process. */
+    /** Shows the ghost while the model contains a drag. */
     void render() {
-        boolean dragging = model.drag().isPresent();
-        ghost.setVisible(dragging);
-        if (!dragging) {
+        model.drag().ifPresent(drag -> ghost.setText(ProcessText.shortName(drag.programs())));
+        if (model.drag().isEmpty()) {
+            pointer = null;
             viewport.dragEnded();
         }
+        ghost.setVisible(pointer != null);
     }
 
-    private void moveGhost(MouseEvent event) {
-        if (model.drag().isPresent()) {
-            Point2D at = overlay.sceneToLocal(event.getSceneX(), event.getSceneY());
-            ghost.relocate(at.getX() + OFFSET, at.getY() + OFFSET);
-            viewport.dragMoved(event.getSceneX(), event.getSceneY());
+    /** Finds the node under the pointer again. Called after the pointer has moved or the map has scrolled. */
+    void updateTarget() {
+        Point2D at = pointer;
+        MapModel.Drag drag = model.drag().orElse(null);
+        if (at != null && drag != null) {
+            Optional<String> node = nodeAt.apply(at);
+            if (!node.equals(drag.over())) {
+                node.ifPresentOrElse(controller::hover, controller::endHover);
+            }
         }
     }
 
-    private void release(MouseEvent event) {
-        Platform.runLater(controller::cancelDrag);
+    private void dragged(MouseEvent event) {
+        if (model.drag().isPresent()) {
+            pointer = new Point2D(event.getSceneX(), event.getSceneY());
+            Point2D at = overlay.sceneToLocal(pointer);
+            ghost.relocate(at.getX() + OFFSET, at.getY() + OFFSET);
+            ghost.setVisible(true);
+            viewport.dragMoved(event.getSceneX(), event.getSceneY());
+            updateTarget();
+        }
+    }
+
+    private void released(MouseEvent event) {
+        if (event.getButton() == MouseButton.PRIMARY) {
+            controller.drop();
+        }
     }
 
     private void escape(KeyEvent event) {

@@ -1,11 +1,11 @@
 package org.fulcrum.views.map;
 
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import javafx.geometry.Bounds;
 import javafx.scene.layout.Pane;
 
-/** Shows the preflight result below the card under the mouse pointer, or above the card if there is no room below. */
+/** Shows the preflight result below the node under the mouse pointer, or above the node if there is no room below. */
 final class HoverVerdict {
     private static final double GAP = 6;
 
@@ -18,26 +18,28 @@ final class HoverVerdict {
         overlay.getChildren().add(panel);
     }
 
-    /** Updates the panel for the dragged process. Hides the panel if the process is not over a card. */
-    void show(Optional<MapModel.Drag> drag, Map<String, NodeCard> cards) {
-        Optional<NodeCard> card = drag.flatMap(MapModel.Drag::over).map(cards::get);
+    /** Updates the panel. {@code sceneBounds} returns the place of a node in the scene. */
+    void show(Optional<MapModel.Drag> drag, Function<String, Optional<Bounds>> sceneBounds) {
+        Optional<String> node = drag.flatMap(MapModel.Drag::over);
+        Optional<Bounds> target = node.flatMap(sceneBounds);
         Optional<Preflight> result = drag.flatMap(MapModel.Drag::preflight);
-        panel.setVisible(card.isPresent() && result.isPresent());
-        card.ifPresent(below -> result.ifPresent(preflight -> {
-            panel.show(preflight, below.name());
-            place(below);
-        }));
+        panel.setVisible(target.isPresent() && result.isPresent());
+        if (node.isPresent() && target.isPresent() && result.isPresent()) {
+            panel.show(result.get(), node.get());
+            place(overlay.sceneToLocal(target.get()));
+        }
     }
 
-    private void place(NodeCard card) {
+    private void place(Bounds target) {
         panel.applyCss();
-        double width = card.getWidth();
+        double width = Math.max(NodeCard.MIN_WIDTH, target.getWidth());
         panel.setPrefWidth(width);
         double height = panel.prefHeight(width);
-        Bounds layout = overlay.sceneToLocal(card.localToScene(card.getLayoutBounds()));
-        double below = layout.getMaxY() + GAP;
-        double above = layout.getMinY() - GAP - height;
-        double top = below + height <= overlay.getHeight() ? below : Math.max(GAP, above);
-        panel.resizeRelocate(Math.max(0, layout.getMinX()), top, width, height);
+        double below = target.getMaxY() + GAP;
+        double above = target.getMinY() - GAP - height;
+        double top =
+                below + height <= overlay.getHeight() ? below : above >= 0 ? above : overlay.getHeight() - height - GAP;
+        panel.resizeRelocate(
+                Math.max(0, Math.min(target.getMinX(), overlay.getWidth() - width - GAP)), top, width, height);
     }
 }

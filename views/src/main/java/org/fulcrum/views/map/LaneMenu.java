@@ -26,7 +26,8 @@ final class LaneMenu extends MapMenu<LaneHeader> {
     /** Returns whether the header belongs to another site. The local site cannot be detached. */
     @Override
     boolean hasMenu(LaneHeader header) {
-        return model.site(header.site()).filter(site -> !site.local()).isPresent();
+        return !model.showsPast()
+                && model.site(header.site()).filter(site -> !site.local()).isPresent();
     }
 
     @Override

@@ -57,7 +57,7 @@ final class LaneText {
                 : "%s here, %s there"
                         .formatted(
                                 Formats.quantity(site.guestsHere(), "guest"),
-                                Formats.quantity(site.localProcessesThere(), "local process", "local processes"));
+                                Formats.quantity(site.localProcessesThere(), "local program"));
     }
 
     /** Returns how the configurations of local nodes disagree about the site; empty if they agree. */

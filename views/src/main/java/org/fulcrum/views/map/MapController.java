@@ -1,29 +1,29 @@
 package org.fulcrum.views.map;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.views.kit.Answer;
-import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.SnapshotIndex;
 
-/** Handles the user's actions on the map: asks for preflight checks, orders moves, and shows the results as notices. */
+/** Handles the user's actions on the map: drags, preflight checks, and the dismissal of a node's death. */
 public final class MapController {
     private final Operator operator;
     private final MapModel model;
     private final Notice.Board notices;
     private final Executor fxThread;
     private final PreflightCache preflight;
-    private final MoveHistory history = new MoveHistory();
+    private final MoveSender moves;
 
     /**
      * Creates a controller for one map.
@@ -38,65 +38,60 @@ public final class MapController {
         this.notices = notices;
         this.fxThread = fxThread;
         this.preflight = new PreflightCache(operator, fxThread, clockMillis);
+        this.moves = new MoveSender(operator, model, notices, fxThread);
     }
 
-    /** Applies a new snapshot. If the dragged process has ended, cancels the drag and shows a notice. */
-    public void apply(ClusterSnapshot snapshot) {
-        model.apply(snapshot);
-        model.drag().map(MapModel.Drag::process).ifPresent(dragged -> {
-            if (snapshot.process(dragged.key()).isEmpty()) {
-                cancelDrag();
-                showWarning(name(dragged) + " ended while it was being dragged; nothing was moved.");
-            }
-        });
+    /** Returns the sender of all move orders of the window. */
+    public MoveSender moves() {
+        return moves;
     }
 
-    /** Starts to drag a process. Returns false if the process has ended or is already moving. */
-    public boolean startDrag(ProcessKey key) {
-        Optional<ProcessSnapshot> process = movableProcess(key);
-        process.ifPresent(p -> model.drag(new MapModel.Drag(p, Optional.empty(), Optional.empty())));
-        return process.isPresent();
+    /** Applies a new snapshot. If all dragged programs have ended, the drag ends with a notice. */
+    public void apply(SnapshotIndex cluster) {
+        Optional<MapModel.Drag> before = model.drag();
+        model.apply(cluster);
+        if (before.isPresent() && model.drag().isEmpty()) {
+            showWarning(ProcessText.shortName(before.get().programs()) + " ended during the drag; nothing was moved.");
+        }
     }
 
-    /** Asks whether the dragged process can move to a node. Called when the mouse pointer enters the node's card. */
+    /** Starts to drag programs. Returns false if none of them can move. */
+    public boolean startDrag(List<ProcessKey> keys) {
+        List<ProcessSnapshot> programs = moves.movable(keys);
+        if (!programs.isEmpty()) {
+            model.drag(new MapModel.Drag(programs, Optional.empty(), Optional.empty()));
+        }
+        return !programs.isEmpty();
+    }
+
+    /** Asks whether the dragged programs can move to the node that the mouse pointer has entered. */
     public void hover(String node) {
-        model.drag().map(MapModel.Drag::process).ifPresent(process -> {
-            show(process, node, new Preflight.Checking());
+        model.drag().ifPresent(started -> {
+            model.drag(new MapModel.Drag(started.programs(), Optional.of(node), Optional.of(new Preflight.Checking())));
+            Set<ProcessKey> asked = Set.copyOf(started.keys());
             requestPreflight(
-                    process,
+                    started.programs(),
                     node,
                     answer -> model.drag()
-                            .filter(drag -> drag.process().key().equals(process.key()))
-                            .filter(drag -> drag.over().filter(node::equals).isPresent())
-                            .ifPresent(drag -> show(drag.process(), node, answer)));
+                            .filter(drag -> drag.over().equals(Optional.of(node)) && asked.containsAll(drag.keys()))
+                            .ifPresent(drag ->
+                                    model.drag(new MapModel.Drag(drag.programs(), drag.over(), Optional.of(answer)))));
         });
     }
 
-    private void show(ProcessSnapshot process, String node, Preflight answer) {
-        model.drag(new MapModel.Drag(process, Optional.of(node), Optional.of(answer)));
-    }
-
-    /** Clears the preflight result of a node. Called when the mouse pointer leaves the node's card. */
-    public void endHover(String node) {
+    /** Clears the preflight result. Called when the mouse pointer leaves a node. */
+    public void endHover() {
         model.drag()
-                .filter(drag -> drag.over().filter(node::equals).isPresent())
-                .ifPresent(drag -> model.drag(new MapModel.Drag(drag.process(), Optional.empty(), Optional.empty())));
+                .ifPresent(drag -> model.drag(new MapModel.Drag(drag.programs(), Optional.empty(), Optional.empty())));
     }
 
-    /**
-     * Drops the dragged process on a node's card. Orders the move, unless preflight has found that the move is
-     * impossible.
-     */
-    public void drop(String node) {
+    /** Ends the drag. Orders the moves to the node under the pointer, unless preflight has found them impossible. */
+    public void drop() {
         Optional<MapModel.Drag> dropped = model.drag();
         cancelDrag();
-        dropped.ifPresent(drag -> {
-            Preflight result = drag.over()
-                    .filter(node::equals)
-                    .flatMap(hovered -> drag.preflight())
-                    .orElseGet(Preflight.Checking::new);
-            orderMove(drag.process(), node, result);
-        });
+        dropped.ifPresent(drag -> drag.over()
+                .ifPresent(node ->
+                        orderMove(drag.programs(), node, drag.preflight().orElseGet(Preflight.Checking::new))));
     }
 
     /** Ends a drag without moving anything. */
@@ -106,132 +101,37 @@ public final class MapController {
         }
     }
 
-    /**
-     * Asks whether a process can move to a node. Calls the listener immediately with the current state, and again when
-     * the answer arrives.
-     */
-    public void requestPreflight(ProcessSnapshot process, String node, Consumer<Preflight> listener) {
-        preflight.request(process, node, listener);
-    }
-
-    /** Orders a move to a node, unless preflight has found that the move is impossible. */
-    public void orderMove(ProcessSnapshot process, String node, Preflight result) {
-        switch (result) {
-            case Preflight.SameNode here -> showInfo(process, "already runs on " + node);
-            case Preflight.Answered answered -> {
-                if (answered.verdict().possible()) {
-                    move(process.key(), new Destination.Node(node));
-                } else {
-                    showBlockers(process, node, answered.verdict());
-                }
-            }
-            case Preflight.Checking checking -> move(process.key(), new Destination.Node(node));
-            case Preflight.Unanswered unanswered -> move(process.key(), new Destination.Node(node));
+    /** Asks whether programs can move to a node. Calls the listener immediately, and again with the answer. */
+    void requestPreflight(List<ProcessSnapshot> programs, String node, Consumer<Preflight> listener) {
+        if (model.isDead(node)) {
+            listener.accept(
+                    new Preflight.Answered(Verdict.of(List.of(Reason.blocker("dead", node + " is dead")), 0, 0)));
+        } else {
+            GroupPreflight.request(preflight, programs, node, listener);
         }
     }
 
-    private void showBlockers(ProcessSnapshot process, String node, Verdict verdict) {
-        String reasons = verdict.reasons().stream()
-                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
-                .map(Reason::text)
-                .reduce((a, b) -> a + "; " + b)
-                .orElse("preflight gave no reason");
-        showWarning(name(process) + " cannot move to " + node + ": " + reasons + ". It continues to run on "
-                + process.node() + ".");
-    }
-
-    /** Orders a process to move home. Shows a notice if the process is already at home. */
-    public void sendHome(ProcessKey key) {
-        model.process(key).ifPresent(process -> {
-            if (process.node().equals(key.home())) {
-                showInfo(process, "is already at home on " + key.home());
-            } else {
-                move(key, new Destination.Home());
-            }
-        });
-    }
-
-    /** Orders a move. Does nothing if the process has ended, and shows a notice if the process is already moving. */
-    public void move(ProcessKey key, Destination to) {
-        movableProcess(key).ifPresent(process -> sendOrder(process, to, true));
-    }
-
-    /** Undoes the latest move made from this console: moves the process back to its previous node. */
-    public void undo() {
-        Optional<MoveHistory.CompletedMove> last = history.removeLatest();
-        if (last.isEmpty()) {
-            notices.show(Notice.of(Notice.Tone.NEUTRAL, "There is no move to undo."));
+    /** Orders moves to a node, unless preflight has found that they are impossible. */
+    void orderMove(List<ProcessSnapshot> programs, String node, Preflight result) {
+        if (result instanceof Preflight.Answered(Verdict verdict) && !verdict.possible()) {
+            showWarning(ProcessText.shortName(programs) + " cannot move to " + node + ": " + verdict.blockers()
+                    + ". Nothing was moved.");
+        } else {
+            moves.move(programs.stream().map(ProcessSnapshot::key).toList(), new Destination.Node(node));
         }
-        last.ifPresent(this::undo);
     }
 
-    private void undo(MoveHistory.CompletedMove move) {
-        history.remove(move);
-        if (model.process(move.process()).isEmpty()) {
-            showWarning(move.process() + " has ended; its move cannot be undone.");
-        }
-        movableProcess(move.process())
-                .ifPresent(process -> sendOrder(process, new Destination.Node(move.from()), false));
-    }
-
-    /**
-     * Returns the process; empty if it has ended or is already moving. Shows a notice if the process is already moving.
-     */
-    private Optional<ProcessSnapshot> movableProcess(ProcessKey key) {
-        Optional<ProcessSnapshot> process = model.process(key);
-        if (process.isPresent() && model.isMoving(key)) {
-            showInfo(process.get(), "is already moving");
-            return Optional.empty();
-        }
-        return process;
-    }
-
-    private void sendOrder(ProcessSnapshot process, Destination to, boolean canUndo) {
-        model.ordered(process.key(), true);
+    /** Removes the death of a node, and the list of its lost programs, from all consoles. */
+    public void dismiss(String node) {
         Answer.deliver(
-                operator.move(process.key(), to),
+                operator.dismissLoss(node),
                 fxThread,
-                result -> {
-                    model.ordered(process.key(), false);
-                    showResult(process, canUndo, result);
-                },
-                why -> {
-                    model.ordered(process.key(), false);
-                    showWarning("The order to move " + name(process) + " to " + to.word() + " failed: " + why);
-                });
-    }
-
-    private void showResult(ProcessSnapshot process, boolean canUndo, MoveResult result) {
-        String name = name(process);
-        switch (result) {
-            case MoveResult.Moved moved -> {
-                String text = "%s moved from %s to %s: %s"
-                        .formatted(name, moved.cost().from(), moved.cost().to(), Formats.cost(moved.cost()));
-                Notice notice = Notice.of(Notice.Tone.SUCCESS, text);
-                if (canUndo) {
-                    MoveHistory.CompletedMove move = new MoveHistory.CompletedMove(
-                            process.key(), moved.cost().from());
-                    history.add(move);
-                    notice = notice.withAction("Move back", () -> undo(move));
-                }
-                notices.show(notice);
-            }
-            case MoveResult.Refused refused -> showWarning(name + " was not moved; " + refused.describe());
-            case MoveResult.RolledBack back -> showWarning(name + " " + back.describe());
-            case MoveResult.Ended ended -> showWarning(name + ": " + ended.describe());
-            case MoveResult.Lost lost -> notices.show(Notice.of(Notice.Tone.DANGER, name + " " + lost.describe()));
-        }
-    }
-
-    private void showInfo(ProcessSnapshot process, String text) {
-        notices.show(Notice.of(Notice.Tone.NEUTRAL, name(process) + " " + text + "."));
+                loss -> notices.show(
+                        Notice.of(Notice.Tone.NEUTRAL, "Dismissed the death of " + node + ". Events still lists it.")),
+                why -> showWarning("The death of " + node + " was not dismissed: " + why));
     }
 
     private void showWarning(String text) {
         notices.show(Notice.of(Notice.Tone.WARNING, text));
-    }
-
-    private static String name(ProcessSnapshot process) {
-        return ProcessText.shortName(process);
     }
 }

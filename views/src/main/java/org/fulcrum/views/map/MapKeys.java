@@ -1,10 +1,6 @@
 package org.fulcrum.views.map;
 
-import atlantafx.base.controls.ModalPane;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.IntStream;
-import javafx.application.Platform;
 import javafx.geometry.Side;
 import javafx.scene.Node;
 import javafx.scene.control.ContextMenu;
@@ -14,104 +10,122 @@ import javafx.scene.input.KeyCode;
 import javafx.scene.input.KeyCodeCombination;
 import javafx.scene.input.KeyCombination;
 import javafx.scene.input.KeyEvent;
+import javafx.scene.input.MouseButton;
+import javafx.scene.input.MouseEvent;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and context menu for the processes on the map. The arrow keys move the keyboard focus from chip to chip. M and
- * Enter open the list of nodes. H and Delete send the process home. B moves the process to the best node. Ctrl+Z undoes
- * the latest move.
+ * Selection, keys and context menu of the chips. Ctrl, Shift or Space select several chips, and a command on one of
+ * them applies to all. The arrow keys move the keyboard focus. M and Enter open the list of nodes. H and Delete send
+ * programs home, and B moves them to the best node. Ctrl+Z undoes the latest order.
  */
 final class MapKeys {
     private static final KeyCombination UNDO = new KeyCodeCombination(KeyCode.Z, KeyCombination.SHORTCUT_DOWN);
 
-    private final MapView view;
     private final MapModel model;
-    private final MapController controller;
-    private final ModalPane chooser = new ModalPane();
-    private @Nullable ContextMenu openMenu;
-    private @Nullable ProcessKey chooserProcess;
+    private final MoveSender moves;
+    private final MapCommands commands;
+    private final CardPool pool;
+    private final ContextMenu menu = new ContextMenu();
+    private @Nullable ProcessKey anchor;
 
-    MapKeys(MapView view, MapModel model, MapController controller) {
-        this.view = view;
+    MapKeys(Node map, MapModel model, MoveSender moves, MapCommands commands, CardPool pool) {
         this.model = model;
-        this.controller = controller;
-        chooser.setInTransitionFactory(null);
-        chooser.setOutTransitionFactory(null);
-        chooser.displayProperty().subscribe(this::restoreFocus);
-        view.getChildren().add(chooser);
-        view.addEventHandler(KeyEvent.KEY_PRESSED, this::handleKey);
+        this.moves = moves;
+        this.commands = commands;
+        this.pool = pool;
+        map.addEventHandler(KeyEvent.KEY_PRESSED, this::handleKey);
     }
 
-    /** Adds the context menu to a chip. */
-    void menu(ProcessChip chip) {
+    /** Adds selection and context menu to a chip. */
+    void addTo(ProcessChip chip) {
+        chip.addEventHandler(MouseEvent.MOUSE_PRESSED, event -> pressed(chip.key(), event));
+        chip.addEventHandler(MouseEvent.MOUSE_CLICKED, event -> {
+            // A press keeps the selection, because a drag may follow.
+            if (event.getButton() == MouseButton.PRIMARY
+                    && event.isStillSincePress()
+                    && !event.isShortcutDown()
+                    && !event.isShiftDown()) {
+                model.select(List.of(chip.key()));
+            }
+        });
         chip.setOnContextMenuRequested(event -> {
-            ContextMenu menu = menu(chip.key());
+            event.consume();
+            if (model.showsPast()) {
+                return;
+            }
+            fillMenu(model.groupOf(chip.key()));
             if (event.isKeyboardTrigger()) {
                 menu.show(chip, Side.BOTTOM, 0, 0);
             } else {
                 menu.show(chip, event.getScreenX(), event.getScreenY());
             }
-            event.consume();
         });
     }
 
-    private ContextMenu menu(ProcessKey key) {
-        if (openMenu != null) {
-            openMenu.hide();
+    private void pressed(ProcessKey key, MouseEvent event) {
+        List<ProcessKey> all =
+                columns().stream().flatMap(List::stream).map(ProcessChip::key).toList();
+        int from = anchor == null ? -1 : all.indexOf(anchor);
+        int to = all.indexOf(key);
+        if (event.isShiftDown() && from >= 0 && to >= 0) {
+            model.select(all.subList(Math.min(from, to), Math.max(from, to) + 1));
+            return;
         }
-        boolean atHome =
-                model.process(key).filter(p -> p.node().equals(key.home())).isPresent();
-        MenuItem home = item("Send home to " + key.home(), KeyCode.H, () -> controller.sendHome(key));
-        home.setDisable(atHome);
-        ContextMenu menu = new ContextMenu(
-                item("Move to…", KeyCode.M, () -> openChooser(key)),
-                item("Move to the best node", KeyCode.B, () -> controller.move(key, new Destination.Best())),
-                home,
-                new SeparatorMenuItem(),
-                item("Undo the last move", null, controller::undo));
-        openMenu = menu;
-        return menu;
+        anchor = key;
+        if (event.isShortcutDown()) {
+            model.toggle(key);
+        } else if (!model.isSelected(key)) {
+            model.select(List.of(key));
+        }
     }
 
-    private static MenuItem item(String text, @Nullable KeyCode key, Runnable action) {
-        MenuItem item = new MenuItem(text);
-        if (key != null) {
-            item.setAccelerator(new KeyCodeCombination(key));
-        }
-        item.setOnAction(event -> action.run());
-        return item;
+    private void fillMenu(List<ProcessKey> keys) {
+        menu.hide();
+        String homeText =
+                keys.size() == 1 ? "Send home to " + keys.getFirst().home() : "Send " + keys.size() + " programs home";
+        MenuItem home = MapMenu.item("chip-home", homeText, KeyCode.H, () -> moves.move(keys, new Destination.Home()));
+        home.setDisable(model.processes(keys).stream()
+                .allMatch(program -> program.node().equals(program.key().home())));
+        MenuItem undo = new MenuItem("Undo the last move");
+        undo.setOnAction(event -> moves.undo());
+        menu.getItems()
+                .setAll(
+                        MapMenu.item(
+                                "chip-move",
+                                "Move to…",
+                                KeyCode.M,
+                                () -> commands.chooseNode().accept(keys)),
+                        MapMenu.item(
+                                "chip-best",
+                                "Move to the best node",
+                                KeyCode.B,
+                                () -> moves.move(keys, new Destination.Best())),
+                        home,
+                        new SeparatorMenuItem(),
+                        undo);
     }
 
     private void handleKey(KeyEvent event) {
-        if (chooser.isDisplay()) {
-            return;
-        }
-        boolean used = UNDO.match(event)
-                ? undo()
-                : MapMenu.hasNoModifiers(event)
-                        && focused().filter(key -> runCommand(key, event)).isPresent();
-        if (used) {
+        if (UNDO.match(event)) {
+            moves.undo();
+            event.consume();
+        } else if (MapMenu.hasNoModifiers(event)
+                && event.getTarget() instanceof ProcessChip chip
+                && (moveFocus(chip, event.getCode())
+                        || (!model.showsPast() && runCommand(chip.key(), event.getCode())))) {
             event.consume();
         }
     }
 
-    private boolean undo() {
-        controller.undo();
-        return true;
-    }
-
-    private boolean runCommand(ProcessKey key, KeyEvent event) {
-        switch (event.getCode()) {
-            case M, ENTER -> openChooser(key);
-            case H, DELETE -> controller.sendHome(key);
-            case B -> controller.move(key, new Destination.Best());
-            case UP -> moveFocus(key, 0, -1);
-            case DOWN -> moveFocus(key, 0, 1);
-            case LEFT -> moveFocus(key, -1, 0);
-            case RIGHT -> moveFocus(key, 1, 0);
+    private boolean runCommand(ProcessKey key, KeyCode code) {
+        switch (code) {
+            case M, ENTER -> commands.chooseNode().accept(model.groupOf(key));
+            case H, DELETE -> moves.move(model.groupOf(key), new Destination.Home());
+            case B -> moves.move(model.groupOf(key), new Destination.Best());
+            case SPACE -> model.toggle(key);
             default -> {
                 return false;
             }
@@ -119,59 +133,27 @@ final class MapKeys {
         return true;
     }
 
-    /** Returns the process whose chip has the keyboard focus. */
-    Optional<ProcessKey> focused() {
-        Node owner = view.getScene() == null ? null : view.getScene().getFocusOwner();
-        return owner instanceof ProcessChip chip ? Optional.of(chip.key()) : Optional.empty();
-    }
-
-    private void moveFocus(ProcessKey from, int cards, int rows) {
-        List<List<ProcessSnapshot>> columns = model.cards().stream()
-                .map(MapModel.Card::processes)
-                .filter(processes -> !processes.isEmpty())
-                .toList();
+    private boolean moveFocus(ProcessChip from, KeyCode code) {
+        int cards = code == KeyCode.LEFT ? -1 : code == KeyCode.RIGHT ? 1 : 0;
+        int rows = code == KeyCode.UP ? -1 : code == KeyCode.DOWN ? 1 : 0;
+        List<List<ProcessChip>> columns = code.isArrowKey() ? columns() : List.of();
         for (int c = 0; c < columns.size(); c++) {
-            List<ProcessSnapshot> column = columns.get(c);
-            int r = indexOf(column, from);
+            int r = columns.get(c).indexOf(from);
             if (r >= 0) {
-                List<ProcessSnapshot> next = columns.get(Math.clamp(c + cards, 0, columns.size() - 1));
-                view.chip(next.get(Math.clamp(r + rows, 0, next.size() - 1)).key())
-                        .ifPresent(Node::requestFocus);
-                return;
+                List<ProcessChip> next = columns.get(Math.clamp((long) c + cards, 0, columns.size() - 1));
+                next.get(Math.clamp((long) r + rows, 0, next.size() - 1)).requestFocus();
+                return true;
             }
         }
+        return false;
     }
 
-    private static int indexOf(List<ProcessSnapshot> column, ProcessKey key) {
-        return IntStream.range(0, column.size())
-                .filter(i -> column.get(i).key().equals(key))
-                .findFirst()
-                .orElse(-1);
-    }
-
-    private void openChooser(ProcessKey key) {
-        model.process(key).ifPresent(process -> {
-            chooserProcess = key;
-            NodeChooser nodes =
-                    new NodeChooser(process, model.cards(), controller, this::closeChooser, (node, result) -> {
-                        closeChooser();
-                        controller.orderMove(process, node, result);
-                    });
-            chooser.show(nodes);
-            Platform.runLater(nodes::focusList);
-        });
-    }
-
-    private void closeChooser() {
-        chooser.hide(true);
-    }
-
-    /** Restores the keyboard focus to the chip when the list of nodes has closed. */
-    private void restoreFocus(boolean shown) {
-        ProcessKey key = chooserProcess;
-        if (!shown && key != null) {
-            chooserProcess = null;
-            view.chip(key).ifPresent(Node::requestFocus);
-        }
+    /** Returns the chips of each card that has chips, in the order of the map. */
+    private List<List<ProcessChip>> columns() {
+        return model.cards().stream()
+                .flatMap(card -> pool.existing(card.name()).stream())
+                .map(NodeCard::chips)
+                .filter(chips -> !chips.isEmpty())
+                .toList();
     }
 }

@@ -1,101 +1,133 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.kit.NodeCommands;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import javafx.animation.Animation;
 import javafx.animation.KeyFrame;
 import javafx.animation.Timeline;
+import javafx.geometry.Bounds;
+import javafx.geometry.Insets;
+import javafx.geometry.Point2D;
+import javafx.geometry.Pos;
 import javafx.scene.Node;
 import javafx.scene.Scene;
 import javafx.scene.control.Label;
 import javafx.scene.control.ScrollPane;
+import javafx.scene.input.KeyCode;
+import javafx.scene.input.KeyEvent;
 import javafx.scene.input.MouseEvent;
+import javafx.scene.input.ScrollEvent;
 import javafx.scene.layout.Pane;
 import javafx.scene.layout.StackPane;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.HomePalette;
 import org.fulcrum.views.kit.ListSync;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Draws the map with one lane per site, one card per node and one chip per process. Reuses these controls as long as
- * the site, node or process exists.
- */
+/** Draws the map: one lane per site, and in each lane a card or a tile per node. */
 public final class MapView extends StackPane {
+    private static final double PADDING = 12;
+    private static final double SELECTED_CARD_WIDTH = 340;
+
     private final MapModel model;
+    private final MapController controller;
+    private final MapCommands commands;
     private final HomePalette palette;
     private final Clock clock;
-    private final Map<String, NodeCard> cards = new HashMap<>();
-    private final Map<ProcessKey, ProcessChip> chips = new HashMap<>();
     private final Map<String, SiteLane> lanes = new HashMap<>();
     private final Label placeholder = Controls.label("placeholder-text", "Waiting for information about the cluster…");
-    private final VBox processesOnAbsentNodes = new VBox(4);
-    private final Label absentNodesTitle =
-            Controls.label("section-title", "Processes on nodes that are not in the cluster now");
-    private final VBox content = new VBox(20);
+    private final VBox absentNodes = new VBox(2);
+    private final Label absentTitle = Controls.label("section-title");
+    private final VBox content = new VBox(PADDING);
+    private final ScrollPane scroll = new ScrollPane(content);
+    private final StackPane selectedCard = new StackPane();
     private final Pane overlay = new Pane();
-    private final Viewport viewport;
-    private final DragGesture gesture;
-    private final HoverVerdict verdict;
-    private final MapKeys keys;
-    private final NodeMenu nodeMenu;
-    private final LaneMenu siteMenu;
+    private final Viewport viewport = new Viewport(scroll, content);
+    private final HoverVerdict verdict = new HoverVerdict(overlay);
+    private final TileChoice tileChoice = new TileChoice();
     private final Timeline ageTimer =
             new Timeline(new KeyFrame(javafx.util.Duration.seconds(1), event -> updateAges()));
+    private final CardPool pool;
+    private final DragGesture gesture;
+    private final MapKeys keys;
+    private final MapTools tools;
+    private final NodeMenu<NodeCard> cardMenu;
+    private final NodeMenu<TileGrid> tileMenu;
+    private final LaneMenu siteMenu;
+    private String selectedNode = "";
+    private boolean rendering;
 
-    /**
-     * Creates a map that shows the model. Sends user actions on processes to the controller, and actions on nodes and
-     * sites to the commands.
-     */
-    public MapView(
-            MapModel model,
-            MapController controller,
-            NodeCommands commands,
-            SiteCommands siteCommands,
-            HomePalette palette,
-            Clock clock) {
+    /** Creates a map that shows the model, and sends the user's actions to the controller and the commands. */
+    public MapView(MapModel model, MapController controller, MapCommands commands, HomePalette palette, Clock clock) {
         this.model = model;
+        this.controller = controller;
+        this.commands = commands;
         this.palette = palette;
         this.clock = clock;
-        this.nodeMenu = new NodeMenu(model, commands);
-        this.siteMenu = new LaneMenu(model, siteCommands);
-        this.verdict = new HoverVerdict(overlay);
+        pool = new CardPool(model, this::newCard, this::newChip);
+        gesture = new DragGesture(controller, model, overlay, viewport, this::nodeAt);
+        keys = new MapKeys(this, model, controller.moves(), commands, pool);
+        tools = new MapTools(model, zoom -> zoom(zoom, selectedNode));
+        cardMenu = new NodeMenu<>(model, controller, commands);
+        tileMenu = new NodeMenu<>(model, controller, commands);
+        siteMenu = new LaneMenu(model, commands.sites());
         getStyleClass().add("map-view");
+        setMinSize(0, 0);
         overlay.setMouseTransparent(true);
-        content.getStyleClass().add("map-content");
-        processesOnAbsentNodes.setMaxWidth(NodeCard.MAX_WIDTH);
-        ScrollPane scroll = scroll();
-        this.viewport = new Viewport(scroll, content);
-        this.gesture = new DragGesture(controller, model, overlay, viewport);
-        getChildren().addAll(scroll, overlay);
-        this.keys = new MapKeys(this, model, controller);
+        absentNodes.setMaxWidth(2 * NodeCard.MIN_WIDTH);
+        selectedCard.getStyleClass().add("selected-card");
+        selectedCard.setMaxSize(SELECTED_CARD_WIDTH, USE_PREF_SIZE);
+        StackPane.setMargin(selectedCard, new Insets(PADDING, 2 * PADDING, PADDING, PADDING));
+        prepareScrolling();
+        getChildren().addAll(scroll, selectedCard, overlay);
+        addEventHandler(KeyEvent.KEY_PRESSED, this::clearSelectionOnEscape);
         ageTimer.setCycleCount(Animation.INDEFINITE);
         sceneProperty().addListener((observed, left, entered) -> sceneChanged(left, entered));
         model.onChange(this::render);
-        render();
     }
 
-    private ScrollPane scroll() {
-        ScrollPane scroll = new ScrollPane(content);
+    /** Returns the controls for zoom and order, which belong above the map. */
+    public Node tools() {
+        return tools;
+    }
+
+    private void prepareScrolling() {
+        content.getStyleClass().add("map-content");
+        content.setPadding(new Insets(PADDING));
+        content.setMinWidth(0);
         scroll.setFitToWidth(true);
-        scroll.setFitToHeight(true);
+        scroll.setHbarPolicy(ScrollPane.ScrollBarPolicy.NEVER);
+        // A bar that comes and goes would change the width of all cards.
+        scroll.setVbarPolicy(ScrollPane.ScrollBarPolicy.ALWAYS);
         scroll.setFocusTraversable(false);
         // A ScrollPane takes the keyboard focus on each mouse press that it receives. The pressed chip would lose the
         // focus, so the content consumes the event.
         content.setOnMousePressed(MouseEvent::consume);
-        return scroll;
+        content.hoverProperty().subscribe(model::pointerOnMap);
+        content.widthProperty().addListener((observed, before, now) -> render());
+        content.localToSceneTransformProperty().addListener((observed, before, now) -> scrolled());
+        scroll.heightProperty().addListener((observed, before, now) -> scrolled());
+        scroll.addEventFilter(ScrollEvent.SCROLL, event -> {
+            if (event.isShortcutDown() && event.getDeltaY() != 0) {
+                String node = nodeAt(new Point2D(event.getSceneX(), event.getSceneY()))
+                        .orElse("");
+                zoom(
+                        event.getDeltaY() > 0
+                                ? model.zoom().nearer()
+                                : model.zoom().farther(),
+                        node);
+                event.consume();
+            }
+        });
     }
 
     private void sceneChanged(@Nullable Scene left, @Nullable Scene entered) {
@@ -106,100 +138,139 @@ public final class MapView extends StackPane {
         if (entered != null) {
             gesture.addHandlers(entered);
             ageTimer.play();
+            render();
         }
     }
 
     private void render() {
-        Optional<ProcessKey> focused = keys.focused();
+        if (getScene() == null || rendering) {
+            return;
+        }
+        rendering = true;
+        try {
+            Optional<ProcessKey> focused =
+                    getScene().getFocusOwner() instanceof ProcessChip chip ? Optional.of(chip.key()) : Optional.empty();
+            pool.beginUpdate(sinceSnapshotMillis());
+            ListSync.sync(content.getChildren(), model.shown().isEmpty() ? List.of(placeholder) : sections());
+            renderSelectedCard();
+            showVisibleRows();
+            tools.render();
+            verdict.show(model.drag(), this::sceneBounds);
+            gesture.render();
+            focused.flatMap(pool::existing).ifPresent(Node::requestFocus);
+        } finally {
+            rendering = false;
+        }
+    }
+
+    private List<Node> sections() {
+        int maxColumns = model.lanes().stream()
+                .mapToInt(lane -> lane.cards().size())
+                .max()
+                .orElse(1);
         List<Node> sections = new ArrayList<>();
-        List<NodeCard> shownCards = new ArrayList<>();
-        Set<ProcessKey> shownProcesses = new HashSet<>();
         for (MapModel.Lane lane : model.lanes()) {
             SiteLane siteLane = lanes.computeIfAbsent(lane.name(), name -> newLane(lane));
-            List<NodeCard> laneCards = updateCards(lane.cards(), shownProcesses);
-            siteLane.show(lane, laneCards);
-            shownCards.addAll(laneCards);
+            siteLane.show(lane, model.zoom(), content.getWidth() - 2 * PADDING, maxColumns);
+            siteLane.updateAge(sinceSnapshotMillis());
             sections.add(siteLane);
         }
-        renderProcessesOnAbsentNodes(shownProcesses);
-        chips.keySet().retainAll(shownProcesses);
-        cards.values().retainAll(shownCards);
         lanes.values().retainAll(sections);
-        ListSync.sync(content.getChildren(), contentOf(sections));
-        updateAges();
-        renderDrag();
-        focused.map(chips::get).ifPresent(MapView::restoreFocus);
-    }
-
-    private static void restoreFocus(ProcessChip chip) {
-        if (!chip.isFocused()) {
-            chip.requestFocus();
-        }
-    }
-
-    /**
-     * Adds the processes on unknown nodes to the sections, if there are any. Before the first snapshot, returns only a
-     * placeholder.
-     */
-    private List<Node> contentOf(List<Node> sections) {
-        if (model.takenAt().isEmpty()) {
-            return List.of(placeholder);
-        }
-        if (!model.processesOnAbsentNodes().isEmpty()) {
-            sections.add(processesOnAbsentNodes);
+        List<ProcessSnapshot> absent = model.processesOnAbsentNodes();
+        if (!absent.isEmpty() && (model.drag().isEmpty() || absentNodes.getParent() != null)) {
+            absentTitle.setText(
+                    Formats.quantity(absent.size(), "program") + " on nodes that are not in the cluster now");
+            List<Node> rows = new ArrayList<>(List.of(absentTitle));
+            absent.stream().limit(ChipSlots.MAX).forEach(program -> rows.add(pool.looseChip(program)));
+            ListSync.sync(absentNodes.getChildren(), rows);
+            sections.add(absentNodes);
         }
         return sections;
     }
 
-    private List<NodeCard> updateCards(List<MapModel.Card> laneCards, Set<ProcessKey> shownProcesses) {
-        List<NodeCard> nodeCards = new ArrayList<>(laneCards.size());
-        for (MapModel.Card card : laneCards) {
-            NodeCard nodeCard = cards.computeIfAbsent(card.node().name(), this::newCard);
-            nodeCard.show(card.node());
-            nodeCard.showChips(updateChips(card.processes(), shownProcesses));
-            nodeCards.add(nodeCard);
-        }
-        return nodeCards;
+    /** Among tiles, the card of the selected node floats in a corner, so that its programs can be dragged. */
+    private void renderSelectedCard() {
+        Optional<MapModel.Card> card = model.zoom() == Zoom.CARDS ? Optional.empty() : model.card(selectedNode);
+        selectedCard.setVisible(card.isPresent());
+        ListSync.sync(
+                selectedCard.getChildren(), card.map(pool::control).stream().toList());
+        card.ifPresent(shown -> {
+            NodeCard control = pool.control(shown);
+            double height = NodeCard.heightFor(shown, control.slots().slots().size());
+            control.setMinSize(SELECTED_CARD_WIDTH, height);
+            control.setMaxSize(SELECTED_CARD_WIDTH, height);
+        });
     }
 
-    private void renderProcessesOnAbsentNodes(Set<ProcessKey> shownProcesses) {
-        List<Node> rows = new ArrayList<>();
-        rows.add(absentNodesTitle);
-        rows.addAll(updateChips(model.processesOnAbsentNodes(), shownProcesses));
-        ListSync.sync(processesOnAbsentNodes.getChildren(), rows);
+    private void scrolled() {
+        if (getScene() != null && !rendering) {
+            showVisibleRows();
+            gesture.updateTarget();
+        }
     }
 
-    private List<ProcessChip> updateChips(List<ProcessSnapshot> processes, Set<ProcessKey> shownProcesses) {
-        List<ProcessChip> processChips = new ArrayList<>(processes.size());
-        for (ProcessSnapshot process : processes) {
-            ProcessKey key = process.key();
-            ProcessChip chip = chips.computeIfAbsent(key, this::newChip);
-            chip.show(process, model.move(key), model.isMoving(key));
-            shownProcesses.add(key);
-            processChips.add(chip);
+    private void showVisibleRows() {
+        for (SiteLane lane : lanes.values()) {
+            Bounds visible = lane.grid().sceneToLocal(viewport.visible());
+            lane.grid().showRange(visible.getMinY(), visible.getMaxY());
         }
-        return processChips;
+        pool.dropUnused();
+    }
+
+    private Optional<String> nodeAt(Point2D inScene) {
+        if (selectedCard.isVisible() && selectedCard.getLayoutBounds().contains(selectedCard.sceneToLocal(inScene))) {
+            return Optional.of(selectedNode);
+        }
+        return lanes.values().stream()
+                .filter(lane -> viewport.visible().contains(inScene))
+                .flatMap(lane -> lane.grid().nodeAt(lane.grid().sceneToLocal(inScene)).stream())
+                .findFirst();
+    }
+
+    /** Returns the place of a node's card or tile in the scene. */
+    Optional<Bounds> sceneBounds(String node) {
+        return lanes.values().stream()
+                .flatMap(lane -> lane.grid().sceneBounds(node).stream())
+                .findFirst();
+    }
+
+    /** Changes the zoom, and keeps a node in view. */
+    private void zoom(Zoom zoom, String node) {
+        model.zoom(zoom);
+        applyCss();
+        layout();
+        sceneBounds(node).ifPresent(viewport::reveal);
+        layout();
+        scrolled();
+    }
+
+    private void clearSelectionOnEscape(KeyEvent event) {
+        if (event.getCode() == KeyCode.ESCAPE) {
+            selectedNode = "";
+            model.select(List.of());
+        }
     }
 
     private SiteLane newLane(MapModel.Lane lane) {
         Optional<LaneHeader> header = lane.site().map(site -> new LaneHeader(site.name()));
         header.ifPresent(siteMenu::addTo);
         header.ifPresent(this::revealOnFocus);
-        return new SiteLane(header);
-    }
-
-    private void revealOnFocus(Node part) {
-        part.focusedProperty().subscribe(focused -> {
-            if (focused) {
-                viewport.reveal(part);
-            }
-        });
+        TileGrid tiles = new TileGrid(model, tileChoice);
+        tileMenu.addTo(tiles);
+        SiteLane siteLane = new SiteLane(header, new CardGrid(model, pool), tiles);
+        siteLane.layoutYProperty().addListener((observed, before, now) -> scrolled());
+        return siteLane;
     }
 
     private NodeCard newCard(String name) {
-        NodeCard card = new NodeCard(name, palette);
-        gesture.makeDropTarget(card);
-        nodeMenu.addTo(card);
+        NodeCard card = new NodeCard(
+                name,
+                palette,
+                clock.getZone(),
+                () -> controller.dismiss(name),
+                () -> commands.showNode().accept(name));
+        cardMenu.addTo(card);
+        revealOnFocus(card);
         return card;
     }
 
@@ -207,30 +278,61 @@ public final class MapView extends StackPane {
         ProcessChip chip = new ProcessChip(key, palette);
         gesture.makeDraggable(chip);
         revealOnFocus(chip);
-        keys.menu(chip);
+        keys.addTo(chip);
         return chip;
     }
 
+    /** Scrolls to a control that the keyboard has reached. A control under the pointer must not move. */
+    private void revealOnFocus(Node part) {
+        part.focusedProperty().subscribe(focused -> {
+            if (focused
+                    && !rendering
+                    && !part.isHover()
+                    && (model.zoom() == Zoom.CARDS || part instanceof LaneHeader)) {
+                viewport.reveal(part.localToScene(part.getLayoutBounds()));
+            }
+        });
+    }
+
+    private long sinceSnapshotMillis() {
+        return model.shown()
+                .filter(cluster -> !model.showsPast())
+                .map(cluster -> Math.max(
+                        0,
+                        Duration.between(cluster.snapshot().takenAt(), clock.instant())
+                                .toMillis()))
+                .orElse(0L);
+    }
+
     private void updateAges() {
-        Instant now = clock.instant();
-        long since =
-                model.takenAt().map(at -> Duration.between(at, now).toMillis()).orElse(0L);
-        cards.values().forEach(card -> card.updateAge(since));
+        long since = sinceSnapshotMillis();
+        pool.updateAges(since);
         lanes.values().forEach(lane -> lane.updateAge(since));
     }
 
-    private void renderDrag() {
-        Optional<MapModel.Drag> drag = model.drag();
-        chips.forEach((key, chip) ->
-                chip.showDragged(drag.filter(c -> c.process().key().equals(key)).isPresent()));
-        cards.forEach((name, card) -> card.highlight(
-                drag.filter(c -> c.over().filter(name::equals).isPresent()).flatMap(MapModel.Drag::preflight)));
-        verdict.show(drag, cards);
-        gesture.render();
-    }
+    private final class TileChoice implements TileGrid.Choice {
+        @Override
+        public String selected() {
+            return selectedNode;
+        }
 
-    /** Returns the chip of a process. */
-    Optional<ProcessChip> chip(ProcessKey key) {
-        return Optional.ofNullable(chips.get(key));
+        @Override
+        public void select(String node) {
+            selectedNode = node;
+            sceneBounds(node).ifPresent(tile -> {
+                boolean onTheLeft = tile.getCenterX() < viewport.visible().getCenterX();
+                StackPane.setAlignment(selectedCard, onTheLeft ? Pos.BOTTOM_RIGHT : Pos.BOTTOM_LEFT);
+                if (!viewport.visible().contains(tile.getCenterX(), tile.getCenterY())) {
+                    viewport.reveal(tile);
+                }
+            });
+            render();
+        }
+
+        @Override
+        public void zoomTo(String node) {
+            zoom(Zoom.CARDS, node);
+            pool.existing(node).ifPresent(Node::requestFocus);
+        }
     }
 }

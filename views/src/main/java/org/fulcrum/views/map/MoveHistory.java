@@ -2,40 +2,36 @@ package org.fulcrum.views.map;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.api.ProcessKey;
 
-/**
- * The latest moves made from this console, stored so that the user can undo them. Contains at most {@value #MAX_MOVES}
- * moves.
- */
+/** The latest orders of this window, stored so that the user can undo them. Contains at most {@value #MAX_ORDERS}. */
 final class MoveHistory {
-    private static final int MAX_MOVES = 32;
+    private static final int MAX_ORDERS = 32;
 
     /**
-     * A completed move.
+     * The completed moves of one order.
      *
-     * @param process key of the moved process
-     * @param from name of the node that the process left
+     * @param origins for each moved program, the node that the program left
      */
-    record CompletedMove(ProcessKey process, String from) {}
+    record CompletedOrder(Map<ProcessKey, String> origins) {}
 
-    private final Deque<CompletedMove> moves = new ArrayDeque<>();
+    private final Deque<CompletedOrder> orders = new ArrayDeque<>();
 
-    void add(CompletedMove move) {
-        moves.push(move);
-        if (moves.size() > MAX_MOVES) {
-            moves.removeLast();
+    void add(CompletedOrder order) {
+        orders.push(order);
+        if (orders.size() > MAX_ORDERS) {
+            orders.removeLast();
         }
     }
 
-    /** Removes and returns the latest move. */
-    Optional<CompletedMove> removeLatest() {
-        return Optional.ofNullable(moves.poll());
+    Optional<CompletedOrder> latest() {
+        return Optional.ofNullable(orders.peek());
     }
 
-    /** Removes a move that the user has undone with the button of its notice. */
-    void remove(CompletedMove move) {
-        moves.remove(move);
+    /** Removes an order that the user has undone. */
+    void remove(CompletedOrder order) {
+        orders.remove(order);
     }
 }

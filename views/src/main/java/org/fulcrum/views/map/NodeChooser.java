@@ -1,164 +1,155 @@
 package org.fulcrum.views.map;
 
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import javafx.collections.FXCollections;
-import javafx.collections.ObservableList;
+import java.util.function.Consumer;
+import javafx.beans.property.SimpleObjectProperty;
 import javafx.geometry.Pos;
 import javafx.scene.control.Label;
 import javafx.scene.control.ListCell;
 import javafx.scene.control.ListView;
-import javafx.scene.input.KeyEvent;
+import javafx.scene.control.TextField;
 import javafx.scene.input.MouseButton;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Region;
 import javafx.scene.layout.VBox;
+import javafx.util.Subscription;
+import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.ListKeys;
+import org.jspecify.annotations.Nullable;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
 /**
- * List of nodes, with which the user moves a process without a mouse. Each row shows the load of a node and the
- * preflight result. Enter orders the move.
+ * List of nodes, from which the user chooses the target of programs. Each row shows the wanted processors of a node and
+ * the preflight result. Only visible rows ask for a check. A long list has a field that filters the nodes by name.
  */
 public final class NodeChooser extends VBox {
     private static final double ROW_HEIGHT = 46;
-    private static final int MAX_ROWS = 9;
+    private static final int MAX_ROWS = 6;
 
-    /** One row of the list. The site is empty if there is only one site. */
-    private record Row(String node, String site, String load, Preflight preflight) {}
-
-    private final ObservableList<Row> rows = FXCollections.observableArrayList();
-    private final ListView<Row> list = new ListView<>(rows);
-    private final Runnable onClose;
-    private final BiConsumer<String, Preflight> onChoice;
+    private final List<ProcessSnapshot> programs;
+    private final List<NodeSnapshot> nodes;
+    private final MapController controller;
+    private final boolean severalSites;
+    private final Map<String, SimpleObjectProperty<Preflight>> results = new HashMap<>();
+    private final TextField filter = new TextField();
+    private final ListView<NodeSnapshot> list = new ListView<>();
 
     /**
-     * Creates the list, asks for a preflight check on every node, and shows the answers as they arrive.
+     * Creates the list.
      *
      * @param onClose called when the user closes the list
      * @param onChoice called with the chosen node and the state of its preflight check at that time
      */
     NodeChooser(
-            ProcessSnapshot process,
-            List<MapModel.Card> cards,
+            List<ProcessSnapshot> programs,
+            List<NodeSnapshot> nodes,
             MapController controller,
             Runnable onClose,
             BiConsumer<String, Preflight> onChoice) {
         super(12);
-        this.onClose = onClose;
-        this.onChoice = onChoice;
+        this.programs = programs;
+        this.nodes = nodes;
+        this.controller = controller;
+        this.severalSites = nodes.stream().map(NodeSnapshot::site).distinct().count() > 1;
         getStyleClass().add("node-chooser");
         setId("node-chooser");
         setMaxSize(560, Region.USE_PREF_SIZE);
-        Label title = Controls.label("chooser-title", "Move " + ProcessText.shortName(process) + " to");
-        Label keys = Controls.label("caption", "Arrow keys choose, Enter moves, Escape closes");
-        prepareList(cards.size());
-        getChildren().addAll(title, list, keys);
-        fill(process, cards, controller);
-    }
-
-    private void prepareList(int nodes) {
+        Consumer<NodeSnapshot> choose =
+                node -> onChoice.accept(node.name(), result(node.name()).get());
         list.setCellFactory(view -> new RowCell());
         list.setFixedCellSize(ROW_HEIGHT);
-        list.setPrefHeight(ROW_HEIGHT * Math.clamp(nodes, 1, MAX_ROWS) + 2);
+        list.setPrefHeight(ROW_HEIGHT * Math.clamp(nodes.size(), 1, MAX_ROWS) + 4);
         list.setAccessibleText("nodes");
-        list.addEventFilter(KeyEvent.KEY_PRESSED, event -> {
-            switch (event.getCode()) {
-                case ENTER -> choose();
-                case ESCAPE -> onClose.run();
-                default -> {
-                    return;
-                }
-            }
-            event.consume();
-        });
+        list.setPlaceholder(Controls.label("placeholder-text", "No node has this name"));
         list.setOnMouseClicked(event -> {
             if (event.getButton() == MouseButton.PRIMARY && event.getClickCount() == 2) {
-                choose();
+                Optional.ofNullable(list.getSelectionModel().getSelectedItem()).ifPresent(choose);
             }
+        });
+        ListKeys.install(this, list, choose, onClose);
+        filter.setId("node-chooser-filter");
+        filter.setPromptText("Name of a node");
+        filter.setVisible(nodes.size() > MAX_ROWS);
+        Controls.collapseWhenHidden(filter);
+        filter.textProperty().subscribe(this::fill);
+        getChildren()
+                .addAll(
+                        Controls.label("chooser-title", "Move " + ProcessText.shortName(programs) + " to"),
+                        filter,
+                        list,
+                        Controls.label("caption", "Arrow keys choose, Enter moves, Escape closes"));
+    }
+
+    private void fill(String text) {
+        String part = text.strip().toLowerCase(Locale.ROOT);
+        List<NodeSnapshot> matching = nodes.stream()
+                .filter(node -> node.name().toLowerCase(Locale.ROOT).contains(part))
+                .toList();
+        list.getItems().setAll(matching);
+        matching.stream()
+                .filter(node -> !node.name().equals(programs.getFirst().node()))
+                .findFirst()
+                .ifPresentOrElse(list.getSelectionModel()::select, list.getSelectionModel()::selectFirst);
+    }
+
+    private SimpleObjectProperty<Preflight> result(String node) {
+        return results.computeIfAbsent(node, name -> {
+            SimpleObjectProperty<Preflight> result = new SimpleObjectProperty<>(new Preflight.Checking());
+            controller.requestPreflight(programs, name, result::set);
+            return result;
         });
     }
 
-    private void fill(ProcessSnapshot process, List<MapModel.Card> cards, MapController controller) {
-        boolean severalSites =
-                cards.stream().map(card -> card.node().site()).distinct().count() > 1;
-        List<Row> initial = new ArrayList<>();
-        for (MapModel.Card card : cards) {
-            String site = severalSites ? card.node().site() : "";
-            initial.add(new Row(card.node().name(), site, Formats.loadPerCpu(card.node()), new Preflight.Checking()));
-        }
-        rows.setAll(initial);
-        for (int i = 0; i < initial.size(); i++) {
-            int index = i;
-            Row row = initial.get(i);
-            controller.requestPreflight(
-                    process,
-                    row.node(),
-                    answer -> rows.set(index, new Row(row.node(), row.site(), row.load(), answer)));
-        }
-        list.getSelectionModel().select(firstOtherNode(process, initial));
+    void takeFocus() {
+        (filter.isVisible() ? filter : list).requestFocus();
     }
 
-    private static int firstOtherNode(ProcessSnapshot process, List<Row> rows) {
-        for (int i = 0; i < rows.size(); i++) {
-            if (!rows.get(i).node().equals(process.node())) {
-                return i;
-            }
-        }
-        return 0;
-    }
-
-    private void choose() {
-        Optional.ofNullable(list.getSelectionModel().getSelectedItem())
-                .ifPresent(row -> onChoice.accept(row.node(), row.preflight()));
-    }
-
-    /** Sets the keyboard focus to the list. */
-    void focusList() {
-        list.requestFocus();
-    }
-
-    private static final class RowCell extends ListCell<Row> {
-        private final Label node = new Label();
-        private final Label load = Controls.label("caption");
+    private final class RowCell extends ListCell<NodeSnapshot> {
+        private final Label name = new Label();
+        private final Label demand = Controls.label("caption");
         private final Label verdict = Controls.label("caption");
         private final FontIcon icon = new FontIcon(Feather.LOADER);
         private final VBox box;
+        private Subscription answers = Subscription.EMPTY;
 
         RowCell() {
-            HBox top = new HBox(8, icon, node, Controls.space(), load);
+            HBox top = new HBox(8, icon, name, Controls.space(), demand);
             top.setAlignment(Pos.CENTER_LEFT);
             box = new VBox(2, top, verdict);
             box.setAlignment(Pos.CENTER_LEFT);
-            box.setMaxWidth(500);
+            setPrefWidth(0);
         }
 
         @Override
-        protected void updateItem(Row row, boolean empty) {
-            super.updateItem(row, empty);
-            setGraphic(empty || row == null ? null : box);
-            if (!empty && row != null) {
-                show(row);
+        protected void updateItem(@Nullable NodeSnapshot node, boolean empty) {
+            super.updateItem(node, empty);
+            answers.unsubscribe();
+            setGraphic(empty || node == null ? null : box);
+            if (!empty && node != null) {
+                name.setText(node.name());
+                demand.setText((severalSites ? "site " + node.site() + ", " : "") + NodeText.demand(node) + " wanted");
+                answers = result(node.name()).subscribe(result -> show(node.name(), result));
             }
         }
 
-        private void show(Row row) {
-            node.setText(row.node());
-            load.setText((row.site().isEmpty() ? "" : "site " + row.site() + ", ") + "load " + row.load());
-            verdict.setText(PreflightText.summary(row.preflight(), row.node()));
+        private void show(String node, Preflight result) {
+            verdict.setText(PreflightText.summary(result, node));
             icon.getStyleClass().removeAll("possible-icon", "impossible-icon");
-            icon.setIconCode(VerdictPanel.icon(row.preflight()));
-            if (row.preflight().allows()) {
+            icon.setIconCode(VerdictPanel.icon(result));
+            if (result.allows()) {
                 icon.getStyleClass().add("possible-icon");
-            } else if (row.preflight().refuses()) {
+            } else if (result.refuses()) {
                 icon.getStyleClass().add("impossible-icon");
             }
-            setAccessibleText(verdict.getText() + ", " + load.getText());
+            setAccessibleText(verdict.getText() + ", " + demand.getText());
         }
     }
 }

@@ -1,80 +1,85 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.kit.NodeCommands;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javafx.scene.Scene;
 import javafx.scene.control.MenuItem;
 import javafx.scene.input.KeyCode;
+import javafx.scene.input.KeyCodeCombination;
+import javafx.scene.input.MouseEvent;
+import javafx.scene.layout.Region;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.views.kit.NodeCommands;
 
 /**
- * Menu of a node's card. The D key drains the node, the C key cordons the node, and the O key lets the node take
- * processes again.
+ * Menu of a node's card or tile. The D key drains the node, the C key cordons the node, the O key lets the node take
+ * programs again, and the I key opens its screen. The X key dismisses the death of a node.
  */
-final class NodeMenu extends MapMenu<NodeCard> {
+final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
     private final MapModel model;
-    private final NodeCommands commands;
+    private final MapController controller;
+    private final MapCommands commands;
 
-    NodeMenu(MapModel model, NodeCommands commands) {
+    NodeMenu(MapModel model, MapController controller, MapCommands commands) {
         this.model = model;
+        this.controller = controller;
         this.commands = commands;
     }
 
     @Override
-    void addTo(NodeCard card) {
-        super.addTo(card);
-        card.setAccessibleHelp("D drains the node, C cordons the node, O lets the node take processes again");
-        card.setOnMousePressed(event -> focusCard(card));
+    void addTo(C control) {
+        super.addTo(control);
+        control.setAccessibleHelp(
+                "D drains the node, C cordons it, O lets it take programs again, I shows its details");
+        control.addEventHandler(MouseEvent.MOUSE_PRESSED, event -> focus(control));
     }
 
-    /**
-     * Sets the keyboard focus to the pressed card. A press on a chip also reaches the card, but then the focus stays on
-     * the chip.
-     */
-    private static void focusCard(NodeCard card) {
-        boolean onChip = card.getScene().getFocusOwner() instanceof ProcessChip chip && chip.isPressed();
-        if (!onChip) {
-            card.requestFocus();
+    /** A press on a chip also reaches its card, but then the focus stays on the chip. */
+    private static void focus(Region control) {
+        Scene scene = control.getScene();
+        if (scene != null && !(scene.getFocusOwner() instanceof ProcessChip chip && chip.isPressed())) {
+            control.requestFocus();
         }
     }
 
     @Override
-    boolean hasMenu(NodeCard card) {
-        return true;
+    boolean hasMenu(C control) {
+        return !model.showsPast() && model.card(control.name()).isPresent();
     }
 
     @Override
-    boolean runCommand(NodeCard card, KeyCode key) {
-        String node = card.name();
-        if (model.otherSite(node).isPresent()) {
-            return false;
-        }
-        boolean open = state(node) == NodeAvailability.State.OPEN;
-        switch (key) {
-            case D -> commands.drain(node);
-            case C -> runIf(open, () -> commands.cordon(node));
-            case O -> runIf(!open, () -> commands.acceptProcesses(node));
-            default -> {
-                return false;
+    boolean runCommand(C control, KeyCode key) {
+        Optional<MenuItem> command = items(control).stream()
+                .filter(item -> item.getAccelerator() instanceof KeyCodeCombination keys && keys.getCode() == key)
+                .findFirst();
+        command.filter(item -> !item.isDisable()).ifPresent(MenuItem::fire);
+        return command.isPresent();
+    }
+
+    @Override
+    List<MenuItem> items(C control) {
+        String node = control.name();
+        List<MenuItem> items = new ArrayList<>();
+        model.card(node).ifPresent(card -> {
+            Optional<String> site = model.otherSite(node);
+            if (site.isPresent()) {
+                items.add(otherSiteItem(node, site.get()));
+            } else if (!card.isDead()) {
+                items.addAll(orders(node, card.node().availability()));
             }
-        }
-        return true;
+            items.add(item(
+                    "node-details",
+                    "Show details",
+                    KeyCode.I,
+                    () -> commands.showNode().accept(node)));
+            if (card.loss().isPresent()) {
+                items.add(item("node-dismiss", "Dismiss its death", KeyCode.X, () -> controller.dismiss(node)));
+            }
+        });
+        return items;
     }
 
-    private static void runIf(boolean condition, Runnable action) {
-        if (condition) {
-            action.run();
-        }
-    }
-
-    private NodeAvailability.State state(String node) {
-        return model.node(node).map(n -> n.availability().state()).orElse(NodeAvailability.State.OPEN);
-    }
-
-    /**
-     * Creates a disabled menu item for another site's node. Such a node can be cordoned and drained only from its own
-     * site.
-     */
     private static MenuItem otherSiteItem(String node, String site) {
         MenuItem item = new MenuItem(node + " belongs to site " + site + " and can be drained or cordoned only there");
         item.setId("node-elsewhere");
@@ -82,21 +87,17 @@ final class NodeMenu extends MapMenu<NodeCard> {
         return item;
     }
 
-    @Override
-    List<MenuItem> items(NodeCard card) {
-        String node = card.name();
-        Optional<String> site = model.otherSite(node);
-        return site.isPresent() ? List.of(otherSiteItem(node, site.get())) : items(node, state(node));
-    }
-
-    private List<MenuItem> items(String node, NodeAvailability.State state) {
-        boolean draining = state == NodeAvailability.State.DRAINING || state == NodeAvailability.State.DRAINED;
-        MenuItem cordon = item("node-cordon", "Cordon…", KeyCode.C, () -> commands.cordon(node));
-        cordon.setDisable(state != NodeAvailability.State.OPEN);
-        MenuItem drain =
-                item("node-drain", draining ? "Show the drain…" : "Drain…", KeyCode.D, () -> commands.drain(node));
-        MenuItem open = item("node-open", "Take processes again", KeyCode.O, () -> commands.acceptProcesses(node));
-        open.setDisable(state == NodeAvailability.State.OPEN);
+    private List<MenuItem> orders(String node, NodeAvailability availability) {
+        NodeCommands nodes = commands.nodes();
+        MenuItem drain = item(
+                "node-drain",
+                availability.isDrainOrdered() ? "Show the drain…" : "Drain…",
+                KeyCode.D,
+                () -> nodes.drain(node));
+        MenuItem cordon = item("node-cordon", "Cordon…", KeyCode.C, () -> nodes.cordon(node));
+        cordon.setDisable(!availability.isOpen());
+        MenuItem open = item("node-open", "Take programs again", KeyCode.O, () -> nodes.acceptProcesses(node));
+        open.setDisable(availability.isOpen());
         return List.of(drain, cordon, open);
     }
 }

@@ -22,11 +22,16 @@ final class NodeText {
      */
     static String guests(NodeSnapshot node) {
         String guests = Formats.quantity(node.guests(), "guest");
-        String leftOut = Formats.quantity(node.omittedProcesses(), "process", "processes") + " not shown";
+        String leftOut = Formats.quantity(node.omittedProcesses(), "program") + " not shown";
         if (node.omittedProcesses() == 0) {
             return guests;
         }
         return node.guests() == 0 ? leftOut : guests + ", " + leftOut;
+    }
+
+    /** Returns how many processors the node's programs want now, and how many the node has. */
+    static String demand(NodeSnapshot node) {
+        return String.format(Locale.ROOT, "%.1f of %s", node.demand(), Formats.processors(node.cpuCount(), 0));
     }
 
     /** Returns the used and the total memory of the node. */
@@ -38,13 +43,13 @@ final class NodeText {
     static String tooltip(NodeSnapshot node) {
         List<String> lines = new ArrayList<>();
         lines.add("address: " + node.address());
-        lines.add("takes processes: "
+        lines.add("takes programs: "
                 + (node.availability().isOpen()
                         ? "yes"
                         : "no, " + PlainText.of(node.availability().describe())));
         lines.add("processors: " + processors(node) + " (1.00 is the reference core)");
         lines.add(String.format(
-                Locale.ROOT, "load: %.2f runnable threads, %.2f CPUs wanted", node.load(), node.demand()));
+                Locale.ROOT, "wanted now: %.2f CPUs; load of the last minute: %.2f", node.demand(), node.load()));
         lines.add("memory: " + memory(node) + " used, " + memoryStall(node));
         if (!node.cpu().level().isEmpty()) {
             lines.add("instructions: " + node.cpu().level());
@@ -64,11 +69,11 @@ final class NodeText {
 
     /** Returns one sentence for screen readers. */
     static String accessible(NodeSnapshot node) {
-        return "node %s, %s, load %s, memory %s, memory pressure %s, %s, %s"
+        return "node %s, %s, %s wanted, memory %s, memory pressure %s, %s, %s"
                 .formatted(
                         node.name(),
                         PlainText.of(node.availability().describe()),
-                        Formats.loadPerCpu(node),
+                        demand(node),
                         memory(node),
                         Formats.percent(node.memoryPressurePercent()),
                         Formats.speed(node.speed()),

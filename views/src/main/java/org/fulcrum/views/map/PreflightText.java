@@ -13,7 +13,7 @@ final class PreflightText {
     /** Returns one line that says whether a process can move to the node. */
     static String headline(Preflight preflight, String node) {
         return switch (preflight) {
-            case Preflight.SameNode here -> "The process already runs on " + node;
+            case Preflight.SameNode here -> "The program already runs on " + node;
             case Preflight.Checking checking -> "Checking " + node + "…";
             case Preflight.Unanswered unanswered -> "No answer from " + node;
             case Preflight.Answered answered ->

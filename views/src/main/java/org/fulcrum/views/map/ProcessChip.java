@@ -8,6 +8,7 @@ import javafx.scene.AccessibleRole;
 import javafx.scene.control.Label;
 import javafx.scene.control.ProgressBar;
 import javafx.scene.control.Tooltip;
+import javafx.scene.input.MouseEvent;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.Region;
@@ -30,14 +31,17 @@ import org.jspecify.annotations.Nullable;
  * progress replaces process ID and CPU usage.
  */
 public final class ProcessChip extends StackPane {
+    /** Height of a chip, in pixels. */
+    static final double HEIGHT = 28;
+
+    private static final PseudoClass SELECTED = PseudoClass.getPseudoClass("selected");
     private static final PseudoClass AWAY = PseudoClass.getPseudoClass("away");
-    private static final PseudoClass LOST = PseudoClass.getPseudoClass("lost");
+
     private static final PseudoClass MOVING = PseudoClass.getPseudoClass("moving");
     private static final PseudoClass LIFTED = PseudoClass.getPseudoClass("lifted");
     private static final Duration TOOLTIP_DELAY = Duration.millis(500);
 
-    private static final double PID_WIDTH = 46;
-    private static final double CPU_WIDTH = 48;
+    private static final double CPU_WIDTH = 42;
 
     private final ProcessKey key;
     private final HomeBadge home;
@@ -58,7 +62,7 @@ public final class ProcessChip extends StackPane {
         setId(id(key));
         setFocusTraversable(true);
         setAccessibleRole(AccessibleRole.BUTTON);
-        setAccessibleHelp("M moves the process to a node, H sends the process home");
+        setAccessibleHelp("M moves the program to a node, H sends it home, Space adds it to the selection");
         List.of(pid, cpu, progressText).forEach(label -> label.getStyleClass().add("chip-note"));
         pid.setText(Integer.toString(key.pid()));
         getChildren().addAll(row(), bar());
@@ -66,7 +70,9 @@ public final class ProcessChip extends StackPane {
         tooltip.setShowDuration(Duration.INDEFINITE);
         tooltip.setOnShowing(event -> updateTooltip());
         Tooltip.install(this, tooltip);
-        setOnMousePressed(event -> requestFocus());
+        setMinHeight(HEIGHT);
+        setMaxHeight(HEIGHT);
+        addEventHandler(MouseEvent.MOUSE_PRESSED, event -> requestFocus());
     }
 
     /** Returns the ID of a process's chip, for stylesheets and tests. */
@@ -78,8 +84,8 @@ public final class ProcessChip extends StackPane {
         HBox row = new HBox(7, home, residency, command, pid, cpu, progressText);
         row.getStyleClass().add("chip-row");
         row.setAlignment(Pos.CENTER_LEFT);
-        home.setMinWidth(Region.USE_PREF_SIZE);
-        column(pid, PID_WIDTH);
+
+        column(pid, Region.USE_PREF_SIZE);
         column(cpu, CPU_WIDTH);
         progressText.setMinWidth(Region.USE_PREF_SIZE);
         Controls.collapseWhenHidden(progressText);
@@ -113,9 +119,10 @@ public final class ProcessChip extends StackPane {
         pid.setVisible(!moving);
         cpu.setVisible(!moving);
         progress.setVisible(moving);
-        progress.setProgress(move.map(MoveProgress::fraction).orElse(-1.0));
+        // A bar without a value runs an animation, which is wasted on a chip that does not move.
+        progress.setProgress(move.map(MoveProgress::fraction).orElse(moving ? -1.0 : 0.0));
         pseudoClassStateChanged(AWAY, process.residency() == Residency.AWAY);
-        pseudoClassStateChanged(LOST, process.residency() == Residency.LOST);
+
         pseudoClassStateChanged(MOVING, moving);
         shown = process;
         if (tooltip.isShowing()) {
@@ -129,6 +136,11 @@ public final class ProcessChip extends StackPane {
         if (shown != null) {
             tooltip.setText(ProcessText.tooltip(shown));
         }
+    }
+
+    /** Shows whether the chip belongs to the selection. */
+    void showSelected(boolean now) {
+        pseudoClassStateChanged(SELECTED, now);
     }
 
     /** Shows whether the chip is being dragged. */

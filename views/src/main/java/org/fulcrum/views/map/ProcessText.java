@@ -1,5 +1,6 @@
 package org.fulcrum.views.map;
 
+import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.LastMove;
@@ -29,7 +30,7 @@ final class ProcessText {
      * programs.
      */
     private static String unnamed(ProcessSnapshot process) {
-        return process.user().isEmpty() ? "(guest of another site)" : "(no command)";
+        return process.user().isEmpty() ? "(guest of another site)" : Formats.program("", COMMAND_CHARACTERS);
     }
 
     /** Returns a short name of the process, for use in a sentence. */
@@ -37,6 +38,11 @@ final class ProcessText {
         return process.command().isBlank()
                 ? process.key().toString()
                 : Formats.shortCommand(process.command(), NAME_CHARACTERS) + " (" + process.key() + ")";
+    }
+
+    /** Returns the short name of one program, or the number of several programs. */
+    static String shortName(List<ProcessSnapshot> programs) {
+        return programs.size() == 1 ? shortName(programs.getFirst()) : Formats.quantity(programs.size(), "program");
     }
 
     /** Returns the progress of a move, or "ordered" if no snapshot contains the ordered move yet. */
@@ -60,15 +66,15 @@ final class ProcessText {
                 "pid %d, home %s, user %s".formatted(p.key().pid(), p.key().home(), p.user()));
         line(text, "runs on", p.node() + " (" + Formats.residency(p.residency()) + ")");
         line(text, "CPU", Formats.percent(p.cpuPercent()) + " of one core, " + Formats.quantity(p.threads(), "thread"));
-        line(text, "resident", Formats.bytes(p.residentBytes()));
+        line(text, "memory", Formats.bytes(p.residentBytes()));
         line(text, "moves", Formats.quantity(p.moves(), "move") + ", " + homecomings(p));
-        line(text, "forwarded", Formats.quantity(p.forwardedCalls(), "call"));
+        line(text, "sent to its home node", Formats.quantity(p.forwardedCalls(), "call"));
         p.lastMove().ifPresent(move -> line(text, "last move", lastMove(move)));
         return text.toString().stripTrailing();
     }
 
     private static String homecomings(ProcessSnapshot p) {
-        String count = Formats.quantity(p.homecomings(), "forced homecoming");
+        String count = Formats.quantity(p.homecomings(), "forced return");
         return p.lastHomecomingCause()
                 .map(cause -> count + " (last: " + cause + ")")
                 .orElse(count);

@@ -1,69 +1,61 @@
 package org.fulcrum.views.map;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javafx.css.PseudoClass;
-import javafx.geometry.Pos;
-import javafx.geometry.VPos;
 import javafx.scene.Node;
 import javafx.scene.control.Label;
-import javafx.scene.layout.FlowPane;
 import javafx.scene.layout.VBox;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.ListSync;
 
-/**
- * Lane of one site on the map: a header, and the cards of the site's nodes. If there is only one site, there is no
- * header.
- */
+/** Lane of one site on the map: a header, and the site's nodes. If there is only one site, there is no header. */
 final class SiteLane extends VBox {
-    private static final double GAP = 16;
     private static final PseudoClass DETACHED = PseudoClass.getPseudoClass("detached");
 
+    /** Padding and border of a lane with a header, left and right together, in pixels. */
+    private static final double FRAME_WIDTH = 18;
+
     private final Optional<LaneHeader> header;
-    private final FlowPane cardPane = new FlowPane(GAP, GAP);
+    private final CardGrid cardGrid;
+    private final TileGrid tileGrid;
     private final Label emptyText = Controls.label("placeholder-text", "No information about the nodes of this site");
-    private double cardWidth = NodeCard.MIN_WIDTH;
+    private NodeGrid grid;
 
-    SiteLane(Optional<LaneHeader> header) {
-        super(14);
+    SiteLane(Optional<LaneHeader> header, CardGrid cardGrid, TileGrid tileGrid) {
+        super(6);
         this.header = header;
-        cardPane.setAlignment(Pos.TOP_LEFT);
-        cardPane.setRowValignment(VPos.TOP);
-        cardPane.widthProperty().subscribe(width -> resizeCards(width.doubleValue()));
-        header.ifPresent(head -> {
-            getStyleClass().add("site-lane");
-            getChildren().add(head);
-        });
-        getChildren().add(cardPane);
+        this.cardGrid = cardGrid;
+        this.tileGrid = tileGrid;
+        this.grid = cardGrid;
+        header.ifPresent(head -> getStyleClass().add("site-lane"));
     }
 
-    /** Divides the width of a row equally among its cards. */
-    private void resizeCards(double width) {
-        double columns = Math.max(1, Math.floor((width + GAP) / (NodeCard.MIN_WIDTH + GAP)));
-        double share = Math.floor((width - GAP * (columns - 1)) / columns);
-        cardWidth = Math.clamp(share, NodeCard.MIN_WIDTH, NodeCard.MAX_WIDTH);
-        cardPane.getChildren().forEach(this::setCardWidth);
-    }
-
-    private void setCardWidth(Node part) {
-        if (part instanceof NodeCard card) {
-            card.setPrefWidth(cardWidth);
+    /** Shows the latest information about the site and its nodes, in a lane of the given width. */
+    void show(MapModel.Lane lane, Zoom zoom, double width, int maxColumns) {
+        grid = zoom == Zoom.CARDS ? cardGrid : tileGrid;
+        if (zoom != Zoom.CARDS) {
+            cardGrid.getChildren().clear();
         }
-    }
-
-    /** Shows the latest information about the site, and the given cards. */
-    void show(MapModel.Lane lane, List<NodeCard> cards) {
-        cards.forEach(this::setCardWidth);
-        ListSync.sync(cardPane.getChildren(), cards.isEmpty() && header.isPresent() ? List.of(emptyText) : cards);
+        grid.show(lane.cards(), Math.max(0, width - (header.isPresent() ? FRAME_WIDTH : 0)), maxColumns);
+        List<Node> parts = new ArrayList<>(header.stream().toList());
+        parts.add(lane.cards().isEmpty() ? emptyText : grid);
+        ListSync.sync(getChildren(), parts);
         lane.site().ifPresent(site -> {
             header.ifPresent(head -> head.show(site));
             pseudoClassStateChanged(DETACHED, !site.attached());
         });
     }
 
-    /** Updates the age that the header shows. */
+    /** Returns the grid that the lane shows now. */
+    NodeGrid grid() {
+        return grid;
+    }
+
+    /** Updates the ages that the header and the tiles show. */
     void updateAge(long sinceSnapshotMillis) {
         header.ifPresent(head -> head.updateAge(sinceSnapshotMillis));
+        tileGrid.updateAge(sinceSnapshotMillis);
     }
 }

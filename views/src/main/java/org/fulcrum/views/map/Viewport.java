@@ -3,7 +3,6 @@ package org.fulcrum.views.map;
 import javafx.animation.AnimationTimer;
 import javafx.geometry.Bounds;
 import javafx.geometry.Point2D;
-import javafx.scene.Node;
 import javafx.scene.control.ScrollPane;
 import javafx.scene.layout.Region;
 
@@ -61,9 +60,14 @@ final class Viewport {
         return below > 0 ? MAX_PIXELS_PER_FRAME * Math.min(1, below / EDGE_HEIGHT) : 0;
     }
 
-    /** Scrolls just far enough to make a control visible. */
-    void reveal(Node node) {
-        Bounds at = content.sceneToLocal(node.localToScene(node.getLayoutBounds()));
+    /** Returns the visible part of the map, in the coordinates of the scene. */
+    Bounds visible() {
+        return pane.localToScene(pane.getLayoutBounds());
+    }
+
+    /** Scrolls just far enough to make a part of the scene visible. */
+    void reveal(Bounds inScene) {
+        Bounds at = content.sceneToLocal(inScene);
         double top = hiddenHeight() * pane.getVvalue();
         double bottom = top + pane.getViewportBounds().getHeight();
         if (at.getMinY() - MARGIN < top) {

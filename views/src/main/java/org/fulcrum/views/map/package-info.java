@@ -1,20 +1,19 @@
 /**
- * Map of the cluster. A lane shows a site, a card shows a node, and a chip shows a process on the card of its current
- * node. The user moves a process by dragging its chip or with the keyboard. If there is only one site, the map has no
- * lane headers.
+ * Map of the cluster. A lane shows a site, a card or a tile shows a node, and a chip shows a program on the card of its
+ * current node. The user moves programs by dragging them or with the keyboard.
  *
- * <p>{@link org.fulcrum.views.map.MapModel} contains the latest snapshot, the dragged process and the pending orders.
- * {@link org.fulcrum.views.map.MapController} sends requests and orders to the
- * {@link org.fulcrum.runtime.api.Operator}, and shows the answers as notices. {@link org.fulcrum.views.map.MapView}
+ * <p>{@link org.fulcrum.views.map.MapModel} contains the shown snapshot, the selection, the drag and the pending
+ * orders. {@link org.fulcrum.views.map.MapController} asks for preflight checks.
+ * {@link org.fulcrum.views.map.MoveSender} sends the move orders of all screens. {@link org.fulcrum.views.map.MapView}
  * draws the map.
  *
- * <p>Each snapshot is applied in one update on the JavaFX thread. Lanes, cards and chips exist as long as their site,
- * node or process. An update changes only their texts and pseudo-classes. So the keyboard focus, tooltips and a drag in
- * progress are not lost.
+ * <p>Nothing moves under the pointer: {@code NodeOrder} decides when nodes change places, and {@code ChipSlots} when
+ * chips do. Only visible rows are drawn: each lane has a {@code NodeGrid} that computes the place of every node.
+ * {@code CardGrid} takes controls for the visible rows from {@code CardPool}, and {@code TileGrid} paints them on a
+ * canvas.
  *
- * <p>A drag is a full press-drag-release gesture of JavaFX inside the window. The drag and drop of the platform is not
- * used, because not every display server allows a preflight result to be shown during the drag. An image of the dragged
- * chip, called the ghost, is shown in an overlay that ignores the mouse.
+ * <p>A drag consists of mouse events inside the window. The drag and drop of the platform is not used, because not
+ * every display server allows a preflight result to be shown during the drag.
  *
  * <p>All classes must be used on the JavaFX thread. The answers of the operator return to this thread through the
  * executor that the controller was created with.

@@ -64,8 +64,7 @@ final class NodeHeader extends VBox {
         NodeAvailability availability = status.availability();
         boolean safe = SwitchOff.isSafe(status.cluster(), node);
         title.setText(node);
-        badge.show(availability);
-        SwitchOffLabel.markBadge(badge, safe);
+        badge.show(availability, safe);
         dead.setVisible(status.isDead());
         facts.setText(status.facts());
         state.setText(status.state(zone));

@@ -4,7 +4,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.kit.Answer;
 import org.fulcrum.views.kit.Notice;
 import org.fulcrum.views.kit.SnapshotIndex;
@@ -31,12 +30,7 @@ public abstract class PlanController {
 
     /** Applies a new snapshot. */
     public final void apply(SnapshotIndex cluster) {
-        update(() -> model.apply(cluster.snapshot(), cluster));
-    }
-
-    /** Applies a new snapshot that has no index yet. */
-    public final void apply(ClusterSnapshot snapshot) {
-        update(() -> model.apply(snapshot, null));
+        update(() -> model.apply(cluster));
     }
 
     /** Runs a task that passes a snapshot to the model. A subclass can compare the model before and after. */

@@ -23,7 +23,6 @@ public abstract class PlanModel {
         }
     }
 
-    private @Nullable ClusterSnapshot snapshot;
     private @Nullable SnapshotIndex index;
     private @Nullable String subject;
     private boolean orderPending;
@@ -41,20 +40,16 @@ public abstract class PlanModel {
     }
 
     /** Applies a new snapshot. Calls the listener only while the pane is open. */
-    final void apply(ClusterSnapshot latest, @Nullable SnapshotIndex latestIndex) {
-        snapshot = latest;
-        index = latestIndex;
-        snapshotChanged(latest);
+    final void apply(SnapshotIndex latest) {
+        index = latest;
+        snapshotChanged(latest.snapshot());
         if (subject != null) {
             changed();
         }
     }
 
-    /** Returns the index of the latest snapshot; empty before the first one. Builds the index if there is none. */
+    /** Returns the index of the latest snapshot; empty before the first one. */
     protected final Optional<SnapshotIndex> index() {
-        if (index == null && snapshot != null) {
-            index = new SnapshotIndex(snapshot);
-        }
         return Optional.ofNullable(index);
     }
 
@@ -77,7 +72,7 @@ public abstract class PlanModel {
 
     /** Returns the latest snapshot; empty before the first one. */
     protected final Optional<ClusterSnapshot> snapshot() {
-        return Optional.ofNullable(snapshot);
+        return index().map(SnapshotIndex::snapshot);
     }
 
     /** Returns the name of the shown node or site; empty if the pane is closed. */

@@ -2,12 +2,15 @@ package org.fulcrum.views.activity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.junit.jupiter.api.Test;
 
 class ActivityModelTest {
@@ -36,9 +39,46 @@ class ActivityModelTest {
     void anAutomaticMoveShowsItsCause() {
         ActivityModel.Row row = row(ended("leaves a crowded node: pace 0.35 -> 0.90"));
         assertEquals(
-                "moved: 96.0 MiB in 412 ms, frozen 38.5 ms; automatic move: the process leaves a crowded node:"
+                "moved: 96.0 MiB in 412 ms, frozen 38.5 ms; automatic move: the program leaves a crowded node:"
                         + " pace 0.35 -> 0.90",
                 row.detail());
+    }
+
+    @Test
+    void aMoveOfAProgramThatWasLostLaterHasNoTickAndTheDeathHasARow() {
+        ProcessSnapshot program = Samples.process("n1", 7, "n2");
+        List<ActivityModel.Row> rows = new ActivityModel()
+                .rows(new SnapshotIndex(new ClusterBuilder()
+                        .processes(program)
+                        .activities(ended(""))
+                        .losses(Samples.death("n2", program))
+                        .build()));
+        assertEquals(
+                List.of(ActivityModel.State.LOST, ActivityModel.State.LOST),
+                rows.stream().map(ActivityModel.Row::state).toList());
+        assertEquals(
+                "lost with n2; before that moved: 96.0 MiB in 412 ms, frozen 38.5 ms",
+                rows.get(0).detail());
+        assertEquals(
+                "node n2 died; 1 program lost",
+                rows.get(1).process() + " " + rows.get(1).detail());
+    }
+
+    @Test
+    void aMoveOfADrainNamesThePersonAndIsNotCalledAutomatic() {
+        assertEquals(
+                "moved: 96.0 MiB in 412 ms, frozen 38.5 ms; the program leaves a drained node on the order of root@n3",
+                row(ended(Activity.reasonWithPerson("leaves a drained node", "root@n3")))
+                        .detail());
+    }
+
+    @Test
+    void aMoveOfAProgramThatHasEndedHasNoTick() {
+        SnapshotIndex cluster =
+                new SnapshotIndex(new ClusterBuilder().activities(ended("")).build());
+        assertEquals(
+                ActivityModel.State.ENDED,
+                new ActivityModel().rows(cluster).getFirst().state());
     }
 
     /** Returns a successful move that a node has ordered for the given reason; empty if a person ordered the move. */
@@ -49,10 +89,10 @@ class ActivityModelTest {
 
     private static ActivityModel.Row row(Activity activity) {
         return new ActivityModel()
-                .rows(new ClusterBuilder()
+                .rows(new SnapshotIndex(new ClusterBuilder()
                         .processes(Samples.process("n1", 7, "n1"))
                         .activities(activity)
-                        .build())
+                        .build()))
                 .getFirst();
     }
 }

@@ -18,6 +18,7 @@ import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.fulcrum.views.plan.PlanModel;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,8 @@ class DrainControllerTest {
     }
 
     private void applySnapshot(NodeAvailability availability) {
-        controller.apply(Samples.cluster(availability, Samples.process("n2", 7, "n2"), Samples.process("n2", 9, "n3")));
+        controller.apply(new SnapshotIndex(
+                Samples.cluster(availability, Samples.process("n2", 7, "n2"), Samples.process("n2", 9, "n3"))));
     }
 
     private String headline() {
@@ -61,11 +63,11 @@ class DrainControllerTest {
     @Test
     void aDrainedNodeIsSafeToSwitchOffOnlyWhenNoProgramNeedsTheNode() {
         NodeAvailability drained = NodeAvailability.of(NodeAvailability.State.DRAINED);
-        controller.apply(Samples.cluster(drained, Samples.process("n2", 9, "n3")));
+        controller.apply(new SnapshotIndex(Samples.cluster(drained, Samples.process("n2", 9, "n3"))));
         controller.drain("n2");
         assertEquals("safe to switch off: no, 1 program elsewhere needs it", model.switchOffText());
         assertFalse(model.isSafeToSwitchOff());
-        controller.apply(Samples.cluster(drained));
+        controller.apply(new SnapshotIndex(Samples.cluster(drained)));
         assertTrue(model.isSafeToSwitchOff());
     }
 
@@ -167,11 +169,11 @@ class DrainControllerTest {
     @Test
     void aLeavingProgramShowsTheProgressOfItsMove() {
         controller.drain("n2");
-        controller.apply(new ClusterBuilder()
+        controller.apply(new SnapshotIndex(new ClusterBuilder()
                 .availabilityOfN2(Samples.draining(1))
                 .processes(Samples.process("n2", 7, "n2"))
                 .activities(Samples.streaming(KEY, "n2", "n3", 1 << 20, 4 << 20))
-                .build());
+                .build()));
         assertEquals(
                 "goes to n3, streaming, 1.00 of 4.00 MiB",
                 model.rows().getFirst().state());

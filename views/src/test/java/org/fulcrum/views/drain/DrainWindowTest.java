@@ -26,6 +26,7 @@ import org.fulcrum.views.Display;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
 import org.fulcrum.views.Windows;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
 import org.fulcrum.views.plan.PlanLayer;
@@ -57,7 +58,7 @@ class DrainWindowTest {
                 640);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);
-        controller.apply(clusterWithOpenNode());
+        controller.apply(new SnapshotIndex(clusterWithOpenNode()));
     }
 
     @Test
@@ -153,6 +154,6 @@ class DrainWindowTest {
     }
 
     private void show(ClusterSnapshot snapshot) {
-        Windows.runAndWait(() -> controller.apply(snapshot));
+        Windows.runAndWait(() -> controller.apply(new SnapshotIndex(snapshot)));
     }
 }

@@ -21,7 +21,7 @@ class SnapshotFeedTest {
 
     @Test
     void aSlowDisplayReceivesOnlyTheLatestSnapshot() {
-        SnapshotFeed feed = new SnapshotFeed(operator, queue::add, shown::add);
+        SnapshotFeed feed = new SnapshotFeed(operator, queue::add, cluster -> shown.add(cluster.snapshot()));
         offer(first);
         offer(second);
         assertEquals(1, queue.size());
@@ -35,7 +35,7 @@ class SnapshotFeedTest {
 
     @Test
     void noSnapshotIsDeliveredAfterClose() {
-        SnapshotFeed feed = new SnapshotFeed(operator, queue::add, shown::add);
+        SnapshotFeed feed = new SnapshotFeed(operator, queue::add, cluster -> shown.add(cluster.snapshot()));
         offer(first);
         feed.close();
         queue.remove().run();

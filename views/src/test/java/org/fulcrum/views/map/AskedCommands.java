@@ -1,8 +1,10 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.kit.NodeCommands;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.views.kit.NodeCommands;
 
 /** Records the commands for nodes and sites as text, for example {@code drain n2}. */
 final class AskedCommands implements NodeCommands {
@@ -20,6 +22,11 @@ final class AskedCommands implements NodeCommands {
             recorded.add("attach " + site);
         }
     };
+
+    /** Returns the commands of a map, which also record the nodes that are shown. */
+    MapCommands forMap(Consumer<List<ProcessKey>> chooseNode) {
+        return new MapCommands(this, sites, node -> recorded.add("show " + node), chooseNode);
+    }
 
     @Override
     public void cordon(String node) {

@@ -31,6 +31,7 @@ import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.HomePalette;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
 import org.junit.jupiter.api.AfterEach;
@@ -63,14 +64,13 @@ class LanesWindowTest {
         MapView view = new MapView(
                 model,
                 controller,
-                commands,
-                commands.sites,
+                commands.forMap(keys -> {}),
                 new HomePalette(),
                 Clock.fixed(Samples.TAKEN_AT, ZoneOffset.UTC));
         scene = new Scene(view, 1240, 860);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);
-        controller.apply(clusterWith(Samples.site("b", true, 1, 1)));
+        controller.apply(new SnapshotIndex(clusterWith(Samples.site("b", true, 1, 1))));
     }
 
     @AfterEach
@@ -102,7 +102,7 @@ class LanesWindowTest {
                 text(robot, LANE_A));
         assertEquals(
                 "b, priority 1, attached, 0.9 s, 2 nodes, 8 CPUs, Load, 2.00 of 8 CPUs wanted, Memory, 16.0 of 32.0"
-                        + " GiB, 1 guest here, 1 local process there",
+                        + " GiB, 1 guest here, 1 local program there",
                 text(robot, LANE_B));
     }
 
@@ -119,7 +119,7 @@ class LanesWindowTest {
     void aSiteWithoutReportShowsItsConflictButNoFigures(FxRobot robot) throws TimeoutException {
         show(clusterWith(Samples.siteWithoutReport("b")));
         until(() -> text(robot, LANE_B)
-                .equals("b, no priority, attached, no information yet, 0 guests here, 0 local processes there, Local"
+                .equals("b, no priority, attached, no information yet, 0 guests here, 0 local programs there, Local"
                         + " nodes disagree: priority 1 on n1"));
     }
 
@@ -234,7 +234,7 @@ class LanesWindowTest {
     }
 
     private void show(ClusterSnapshot snapshot) {
-        Windows.runAndWait(() -> controller.apply(snapshot));
+        Windows.runAndWait(() -> controller.apply(new SnapshotIndex(snapshot)));
     }
 
     private static void focus(FxRobot robot, String query) {

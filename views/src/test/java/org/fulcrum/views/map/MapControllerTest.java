@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
 import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,17 +36,17 @@ class MapControllerTest {
 
     @BeforeEach
     void showOneProcessAtHome() {
-        controller.apply(Samples.cluster(Samples.process("n1", 7, "n1")));
+        controller.apply(new SnapshotIndex(Samples.cluster(Samples.process("n1", 7, "n1"))));
     }
 
     @Test
     void hoveringRequestsPreflightOnceAndShowsTheResult() {
-        controller.startDrag(KEY);
+        controller.startDrag(List.of(KEY));
         controller.hover("n2");
         assertInstanceOf(Preflight.Checking.class, preflight());
         operator.preflightRequests.getFirst().answer().complete(POSSIBLE);
         assertTrue(preflight().allows());
-        controller.endHover("n2");
+        controller.endHover();
         assertEquals(Optional.empty(), model.drag().orElseThrow().over());
         controller.hover("n2");
         assertTrue(preflight().allows());
@@ -54,10 +55,10 @@ class MapControllerTest {
 
     @Test
     void anOutdatedPreflightResultIsRequestedAgain() {
-        controller.startDrag(KEY);
+        controller.startDrag(List.of(KEY));
         controller.hover("n2");
         operator.preflightRequests.getFirst().answer().complete(POSSIBLE);
-        controller.endHover("n2");
+        controller.endHover();
         nowMillis += PreflightCache.MAX_AGE_MILLIS;
         controller.hover("n2");
         assertEquals(2, operator.preflightRequests.size());
@@ -65,9 +66,9 @@ class MapControllerTest {
 
     @Test
     void thePreflightResultOfAPreviousCardIsNotShown() {
-        controller.startDrag(KEY);
+        controller.startDrag(List.of(KEY));
         controller.hover("n2");
-        controller.endHover("n2");
+        controller.endHover();
         controller.hover("n3");
         operator.preflightRequests.getFirst().answer().complete(IMPOSSIBLE);
         assertEquals(Optional.of("n3"), model.drag().orElseThrow().over());
@@ -76,32 +77,32 @@ class MapControllerTest {
 
     @Test
     void aDropOnTheCurrentNodeOnlyShowsTheReason() {
-        controller.startDrag(KEY);
+        controller.startDrag(List.of(KEY));
         controller.hover("n1");
         assertInstanceOf(Preflight.SameNode.class, preflight());
-        controller.drop("n1");
+        controller.drop();
         assertTrue(operator.moveRequests.isEmpty());
         assertTrue(notices.getFirst().text().contains("already runs on n1"));
     }
 
     @Test
     void aFailedPreflightShowsItsCauseAndStillAllowsTheMove() {
-        controller.startDrag(KEY);
+        controller.startDrag(List.of(KEY));
         controller.hover("n2");
         operator.preflightRequests
                 .getFirst()
                 .answer()
                 .completeExceptionally(new OperatorException("gone", "n2 has left"));
         assertEquals(new Preflight.Unanswered("n2 has left"), preflight());
-        controller.drop("n2");
+        controller.drop();
         assertEquals(1, operator.moveRequests.size());
     }
 
     @Test
     void aDropMovesTheProcessEvenBeforePreflightIsComplete() {
-        controller.startDrag(KEY);
+        controller.startDrag(List.of(KEY));
         controller.hover("n2");
-        controller.drop("n2");
+        controller.drop();
         assertEquals(
                 new Destination.Node("n2"), operator.moveRequests.getFirst().to());
         assertTrue(model.drag().isEmpty());
@@ -113,48 +114,48 @@ class MapControllerTest {
 
     @Test
     void aDropOnAnImpossibleTargetOnlyShowsTheReason() {
-        controller.startDrag(KEY);
+        controller.startDrag(List.of(KEY));
         controller.hover("n2");
         operator.preflightRequests.getFirst().answer().complete(IMPOSSIBLE);
-        controller.drop("n2");
+        controller.drop();
         assertTrue(operator.moveRequests.isEmpty());
         assertTrue(notices.getFirst().text().contains("shares memory with pid 8"));
     }
 
     @Test
     void aDragEndsWithANoticeWhenItsProcessEnds() {
-        controller.startDrag(KEY);
-        controller.apply(Samples.cluster());
+        controller.startDrag(List.of(KEY));
+        controller.apply(new SnapshotIndex(Samples.cluster()));
         assertTrue(model.drag().isEmpty());
-        assertTrue(notices.getFirst().text().contains("ended while it was being dragged"));
+        assertTrue(notices.getFirst().text().contains("ended during the drag"));
     }
 
     @Test
     void aMovingProcessCannotBeDragged() {
-        controller.move(KEY, new Destination.Best());
-        assertFalse(controller.startDrag(KEY));
+        controller.moves().move(List.of(KEY), new Destination.Best());
+        assertFalse(controller.startDrag(List.of(KEY)));
         assertTrue(notices.getFirst().text().contains("already moving"));
     }
 
     @Test
     void undoMovesAProcessBackAndCannotBeUndone() {
-        controller.move(KEY, new Destination.Node("n2"));
+        controller.moves().move(List.of(KEY), new Destination.Node("n2"));
         operator.moveRequests.getFirst().answer().complete(Samples.moved("n1", "n2"));
-        controller.apply(Samples.cluster(Samples.process("n1", 7, "n2")));
-        controller.undo();
+        controller.apply(new SnapshotIndex(Samples.cluster(Samples.process("n1", 7, "n2"))));
+        controller.moves().undo();
         assertEquals(new Destination.Node("n1"), operator.moveRequests.get(1).to());
         operator.moveRequests.get(1).answer().complete(Samples.moved("n2", "n1"));
-        controller.undo();
+        controller.moves().undo();
         assertEquals(2, operator.moveRequests.size());
         assertTrue(notices.getLast().text().contains("no move to undo"));
     }
 
     @Test
     void sendHomeMovesOnlyAProcessThatIsAway() {
-        controller.sendHome(KEY);
+        controller.moves().move(List.of(KEY), new Destination.Home());
         assertTrue(operator.moveRequests.isEmpty());
-        controller.apply(Samples.cluster(Samples.process("n1", 7, "n2")));
-        controller.sendHome(KEY);
+        controller.apply(new SnapshotIndex(Samples.cluster(Samples.process("n1", 7, "n2"))));
+        controller.moves().move(List.of(KEY), new Destination.Home());
         assertEquals(new Destination.Home(), operator.moveRequests.getFirst().to());
     }
 
@@ -169,14 +170,14 @@ class MapControllerTest {
 
     @Test
     void aFailedMoveOrderShowsItsCause() {
-        controller.move(KEY, new Destination.Node("n2"));
+        controller.moves().move(List.of(KEY), new Destination.Node("n2"));
         operator.moveRequests.getFirst().answer().completeExceptionally(new OperatorException("gone", "n1 has left"));
         assertTrue(notices.getFirst().text().contains("to n2 failed: n1 has left"));
         assertFalse(model.isMoving(KEY));
     }
 
     private Notice.Tone toneOf(MoveResult result) {
-        controller.move(KEY, new Destination.Node("n2"));
+        controller.moves().move(List.of(KEY), new Destination.Node("n2"));
         operator.moveRequests.getLast().answer().complete(result);
         return notices.getLast().tone();
     }

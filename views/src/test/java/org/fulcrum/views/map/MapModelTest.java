@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.junit.jupiter.api.Test;
 
 class MapModelTest {
@@ -22,9 +23,9 @@ class MapModelTest {
 
     @Test
     void cardsAreSortedByNodeNumberAndOmitObservers() {
-        model.apply(new ClusterBuilder()
+        model.apply(new SnapshotIndex(new ClusterBuilder()
                 .nodes(Samples.node("n10"), Samples.node("n2"), Samples.observer("console"), Samples.node("n1"))
-                .build());
+                .build()));
         assertEquals(
                 List.of("n1", "n2", "n10"),
                 model.cards().stream().map(card -> card.node().name()).toList());
@@ -32,15 +33,15 @@ class MapModelTest {
 
     @Test
     void aProcessIsOnTheCardWhereItRuns() {
-        model.apply(Samples.cluster(
-                Samples.process("n2", 9, "n2"), Samples.process("n1", 8, "n2"), Samples.process("n1", 7, "n2")));
+        model.apply(new SnapshotIndex(Samples.cluster(
+                Samples.process("n2", 9, "n2"), Samples.process("n1", 8, "n2"), Samples.process("n1", 7, "n2"))));
         assertEquals(List.of("n1:7", "n1:8", "n2:9"), keys(model.cards().get(1).processes()));
         assertTrue(model.cards().get(0).processes().isEmpty());
     }
 
     @Test
     void oneSiteIsALaneWithoutAName() {
-        model.apply(Samples.cluster());
+        model.apply(new SnapshotIndex(Samples.cluster()));
         assertEquals(1, model.lanes().size());
         assertEquals("", model.lanes().getFirst().name());
         assertEquals(model.cards(), model.lanes().getFirst().cards());
@@ -50,10 +51,10 @@ class MapModelTest {
     @Test
     void severalSitesAreLanesInTheOrderOfTheSnapshot() {
         SiteSnapshot siteB = Samples.site("b", true, 0, 0);
-        model.apply(Samples.twoSites(siteB, 1)
+        model.apply(new SnapshotIndex(Samples.twoSites(siteB, 1)
                 .processes(Samples.process("n1", 7, "n3"))
                 .sites(Samples.localSite("a"), Samples.siteWithoutReport("z"), siteB)
-                .build());
+                .build()));
         assertEquals(
                 List.of("a n1 n2", "z", "b n3 n4"),
                 model.lanes().stream()
@@ -71,31 +72,31 @@ class MapModelTest {
 
     @Test
     void aProcessOnAnAbsentNodeIsListedSeparately() {
-        model.apply(Samples.cluster(Samples.process("n1", 7, "n9")));
+        model.apply(new SnapshotIndex(Samples.cluster(Samples.process("n1", 7, "n9"))));
         assertEquals(List.of("n1:7"), keys(model.processesOnAbsentNodes()));
     }
 
     @Test
     void newSnapshotsUpdateTheDraggedProcess() {
         ProcessSnapshot before = Samples.process("n1", 7, "n1");
-        model.apply(Samples.cluster(before));
-        model.drag(new MapModel.Drag(before, Optional.of("n2"), Optional.empty()));
-        model.apply(Samples.cluster(Samples.process("n1", 7, "n3")));
-        assertEquals("n3", model.drag().orElseThrow().process().node());
+        model.apply(new SnapshotIndex(Samples.cluster(before)));
+        model.drag(new MapModel.Drag(List.of(before), Optional.of("n2"), Optional.empty()));
+        model.apply(new SnapshotIndex(Samples.cluster(Samples.process("n1", 7, "n3"))));
+        assertEquals("n3", model.drag().orElseThrow().programs().getFirst().node());
         assertEquals(Optional.of("n2"), model.drag().orElseThrow().over());
     }
 
     @Test
     void aProcessCountsAsMovingFromOrderToEndOfMove() {
-        model.apply(Samples.cluster(Samples.process("n1", 7, "n1")));
+        model.apply(new SnapshotIndex(Samples.cluster(Samples.process("n1", 7, "n1"))));
         assertFalse(model.isMoving(KEY));
-        model.ordered(KEY, true);
+        model.ordered(List.of(KEY), true);
         assertTrue(model.isMoving(KEY));
-        model.ordered(KEY, false);
-        model.apply(new ClusterBuilder()
+        model.ordered(List.of(KEY), false);
+        model.apply(new SnapshotIndex(new ClusterBuilder()
                 .processes(Samples.process("n1", 7, "n1"))
                 .activities(Samples.streaming(KEY, "n1", "n2", 1, 4))
-                .build());
+                .build()));
         assertTrue(model.isMoving(KEY));
     }
 

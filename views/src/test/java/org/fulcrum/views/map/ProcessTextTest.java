@@ -21,9 +21,9 @@ class ProcessTextTest {
                 process: pid 7, home n1, user ada
                 runs on: n2 (away)
                 CPU: 99 % of one core, 2 threads
-                resident: 96.0 MiB
-                moves: 1 move, 0 forced homecomings
-                forwarded: 1,234 calls""", ProcessText.tooltip(process));
+                memory: 96.0 MiB
+                moves: 1 move, 0 forced returns
+                sent to its home node: 1,234 calls""", ProcessText.tooltip(process));
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
 import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.fulcrum.views.plan.PlanModel;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,9 +36,10 @@ class DetachControllerTest {
     private void applySnapshot(boolean attached, long version, ProcessSnapshot... processes) {
         int localCount = List.of(processes).contains(LOCAL_PROCESS) ? 1 : 0;
         int guestCount = List.of(processes).contains(GUEST) ? 1 : 0;
-        controller.apply(Samples.twoSites(Samples.site("b", attached, guestCount, localCount), version)
-                .processes(processes)
-                .build());
+        controller.apply(
+                new SnapshotIndex(Samples.twoSites(Samples.site("b", attached, guestCount, localCount), version)
+                        .processes(processes)
+                        .build()));
     }
 
     private void answerLatestOrder(long version) {
@@ -126,10 +128,10 @@ class DetachControllerTest {
         assertEquals(DetachStage.DETACHING, model.stage());
         assertEquals(new PlanModel.Progress(1, 2), model.progress(), "two programs were away at the beginning");
         assertEquals("waiting to move home", model.rows().getFirst().state());
-        controller.apply(Samples.twoSites(Samples.site("b", false, 0, 1), 2)
+        controller.apply(new SnapshotIndex(Samples.twoSites(Samples.site("b", false, 0, 1), 2)
                 .processes(LOCAL_PROCESS)
                 .activities(Samples.streaming(new ProcessKey("n1", 7), "n3", "n1", 1 << 20, 4 << 20))
-                .build());
+                .build()));
         assertEquals(
                 "goes to n1, streaming, 1.00 of 4.00 MiB",
                 model.rows().getFirst().state());

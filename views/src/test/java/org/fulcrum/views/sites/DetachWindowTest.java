@@ -23,6 +23,7 @@ import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.HomePalette;
+import org.fulcrum.views.kit.SnapshotIndex;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
 import org.fulcrum.views.plan.PlanLayer;
@@ -58,7 +59,7 @@ class DetachWindowTest {
                 640);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);
-        controller.apply(clusterWithAttachedSite());
+        controller.apply(new SnapshotIndex(clusterWithAttachedSite()));
     }
 
     private static ClusterSnapshot clusterWithAttachedSite() {
@@ -140,6 +141,6 @@ class DetachWindowTest {
     }
 
     private void show(ClusterSnapshot snapshot) {
-        Windows.runAndWait(() -> controller.apply(snapshot));
+        Windows.runAndWait(() -> controller.apply(new SnapshotIndex(snapshot)));
     }
 }

@@ -1,0 +1,210 @@
+package org.fulcrum.app;
+
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import javafx.scene.Node;
+import javafx.scene.layout.BorderPane;
+import org.fulcrum.runtime.api.Archive;
+import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.views.decisions.DecisionsController;
+import org.fulcrum.views.decisions.DecisionsView;
+import org.fulcrum.views.decisions.SteadyRecommendations;
+import org.fulcrum.views.drain.DrainController;
+import org.fulcrum.views.drain.DrainModel;
+import org.fulcrum.views.drain.DrainView;
+import org.fulcrum.views.events.EventsView;
+import org.fulcrum.views.kit.HomePalette;
+import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.ProgramCommands;
+import org.fulcrum.views.kit.Screen;
+import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.map.ChooserLayer;
+import org.fulcrum.views.map.MapCommands;
+import org.fulcrum.views.map.MapController;
+import org.fulcrum.views.map.MapModel;
+import org.fulcrum.views.map.MapView;
+import org.fulcrum.views.node.NodeView;
+import org.fulcrum.views.overview.LossNotices;
+import org.fulcrum.views.overview.OverviewCommands;
+import org.fulcrum.views.overview.OverviewView;
+import org.fulcrum.views.plan.PlanLayer;
+import org.fulcrum.views.policy.PolicyController;
+import org.fulcrum.views.policy.PolicyModel;
+import org.fulcrum.views.policy.PolicyView;
+import org.fulcrum.views.processes.ProcessesView;
+import org.fulcrum.views.search.Match;
+import org.fulcrum.views.search.SearchLayer;
+import org.fulcrum.views.sites.DetachController;
+import org.fulcrum.views.sites.DetachModel;
+import org.fulcrum.views.sites.DetachView;
+
+/** Creates the screens of one window and the panes on top of them, and connects them with each other. */
+final class Screens implements ProgramCommands, OverviewCommands {
+    private final BorderPane place = new BorderPane();
+    private final ScreenChoice choice = new ScreenChoice(place);
+    private final MapModel map = new MapModel();
+    private final SteadyRecommendations recommendations = new SteadyRecommendations(Screens::nowMillis);
+    private final MapController mapController;
+    private final DrainController drains;
+    private final DetachController sites;
+    private final DecisionsController decisions;
+    private final LossNotices deaths;
+    private final ChooserLayer chooser;
+    private final SearchLayer search;
+    private final OverviewView overview;
+    private final ProcessesView programs;
+    private final NodeView node;
+    private final List<Node> layers;
+
+    Screens(Operator operator, Notice.Board notices, Clock clock, Executor fxThread, Executor background) {
+        HomePalette palette = new HomePalette();
+        Archive archive = operator.archive();
+        DrainModel drainModel = new DrainModel();
+        DetachModel detachModel = new DetachModel();
+        PolicyModel policyModel = new PolicyModel(clock.getZone());
+        mapController = new MapController(operator, map, notices, fxThread, Screens::nowMillis);
+        drains = new DrainController(operator, drainModel, notices, fxThread);
+        sites = new DetachController(operator, detachModel, notices, fxThread);
+        decisions = new DecisionsController(recommendations, this, notices);
+        deaths = new LossNotices(notices, this::showNode);
+        chooser = new ChooserLayer(map, mapController);
+        search = new SearchLayer(fxThread, background, this::showMatch);
+        MapView mapView = new MapView(
+                map, mapController, new MapCommands(drains, sites, this::showNode, chooser::chooseFor), palette, clock);
+        overview = new OverviewView(mapView, map, recommendations, this, archive, clock, fxThread);
+        programs = new ProcessesView(operator, this, notices, palette, fxThread, background);
+        node = new NodeView(archive, drains, this, palette, clock, fxThread);
+        add(ScreenName.OVERVIEW, overview);
+        add(ScreenName.PROGRAMS, programs);
+        add(ScreenName.DECISIONS, new DecisionsView(recommendations, this, notices));
+        add(ScreenName.POLICY, new PolicyView(policyModel, new PolicyController(operator, policyModel, fxThread)));
+        add(ScreenName.NODE, node);
+        add(ScreenName.EVENTS, new EventsView(archive, notices, clock, fxThread, background));
+        place.setMinSize(0, 0);
+        layers = List.of(
+                new PlanLayer(drainModel, drains, new DrainView(drainModel, drains)),
+                new PlanLayer(detachModel, sites, new DetachView(detachModel, sites, palette)),
+                chooser,
+                search);
+    }
+
+    private <V extends Node & Screen> void add(ScreenName name, V view) {
+        choice.addScreen(name, view, view);
+    }
+
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** Returns the pane that contains the visible screen. */
+    Node place() {
+        return place;
+    }
+
+    /** Returns the layers that show panes on top of the screens. */
+    List<Node> layers() {
+        return layers;
+    }
+
+    ScreenChoice choice() {
+        return choice;
+    }
+
+    void show(SnapshotIndex cluster) {
+        recommendations.apply(cluster);
+        mapController.apply(cluster);
+        drains.apply(cluster);
+        sites.apply(cluster);
+        search.apply(cluster);
+        deaths.apply(cluster);
+        choice.show(cluster);
+    }
+
+    void search() {
+        search.begin();
+    }
+
+    void undo() {
+        mapController.moves().undo();
+    }
+
+    private void showMatch(Match match) {
+        switch (match) {
+            case Match.OfNode found -> showNode(found.title());
+            case Match.OfUser found -> showPrograms(found.title());
+            case Match.OfProgram found -> {
+                choice.choose(ScreenName.PROGRAMS);
+                programs.select(found.key());
+            }
+        }
+    }
+
+    private void showPrograms(String filter) {
+        choice.choose(ScreenName.PROGRAMS);
+        programs.filter(filter);
+    }
+
+    @Override
+    public void move(List<ProcessKey> keys, Destination to) {
+        mapController.moves().move(keys, to);
+    }
+
+    @Override
+    public void chooseNode(List<ProcessKey> keys) {
+        chooser.chooseFor(keys);
+    }
+
+    @Override
+    public void drag(List<ProcessKey> keys) {
+        overview.showPresent();
+        if (mapController.startDrag(keys)) {
+            choice.choose(ScreenName.OVERVIEW);
+        }
+    }
+
+    @Override
+    public boolean isMoving(ProcessKey program) {
+        return map.isMoving(program);
+    }
+
+    @Override
+    public void showNode(String name) {
+        choice.choose(ScreenName.NODE);
+        node.select(name);
+    }
+
+    @Override
+    public void showLostPrograms() {
+        showPrograms("lost");
+    }
+
+    @Override
+    public void showDrain(String name) {
+        drains.drain(name);
+    }
+
+    @Override
+    public void detach(String site) {
+        sites.detach(site);
+    }
+
+    @Override
+    public void dismiss(String name) {
+        mapController.dismiss(name);
+    }
+
+    @Override
+    public void moveToBestNode(ProcessKey program) {
+        move(List.of(program), new Destination.Best());
+    }
+
+    @Override
+    public void apply(Recommendation recommendation) {
+        decisions.apply(recommendation);
+    }
+}

@@ -1,0 +1,245 @@
+package org.fulcrum.app.gallery;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.Activity;
+import org.fulcrum.runtime.api.CallTraffic;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.CpuSnapshot;
+import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MovePhase;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.PolicySnapshot;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.SiteSnapshot;
+
+/**
+ * Generates snapshots of a cluster of any size. Each step changes all figures and replaces some programs. One node is
+ * dead, one lacks memory, one is crowded, and the drain of one is stuck. The same arguments give the same snapshots.
+ */
+final class GeneratedCluster {
+    /** Time of the first step. */
+    static final Instant START = Instant.parse("2026-11-22T12:00:00Z");
+
+    /** Time since the death of the dead node, at the first step. */
+    static final Duration DEATH_AGE = Duration.ofMinutes(4);
+
+    static final int CROWDED = 1;
+    static final int DEAD = 2;
+    static final int DRAINING = 4;
+    static final int SHORT_OF_MEMORY = 6;
+
+    private static final long MIB = 1L << 20;
+    private static final long MEMORY = 64L << 30;
+    private static final String SITE = "biology";
+    private static final List<String> USERS = List.of("ada", "grace", "linus", "edsger", "barbara");
+    private static final List<String> COMMANDS = List.of(
+            "/usr/bin/python3 /home/ada/simulate.py --steps 1000000",
+            "/opt/lammps/bin/lmp -in melt.in",
+            "/usr/bin/xz -T2 -9 /srv/data/reads.tar",
+            "/opt/blast/bin/blastn -db nt -query q17.fa",
+            "/usr/bin/Rscript /home/grace/bootstrap.R 5000",
+            "sort -S 2G measurements.txt",
+            "/opt/gromacs/bin/gmx mdrun -deffnm membrane");
+
+    private final List<String> names;
+    private final int programsPerNode;
+    private final int cpus;
+
+    /** Creates a generator for at least 8 nodes. */
+    GeneratedCluster(int nodes, int programs) {
+        names = IntStream.rangeClosed(1, nodes)
+                .mapToObj(number -> "node" + number)
+                .toList();
+        programsPerNode = programs / nodes;
+        cpus = Math.max(8, 2 * programsPerNode);
+    }
+
+    String name(int node) {
+        return names.get(node);
+    }
+
+    /** Returns the snapshot of a step; one step is 200 ms. Before the death, all nodes are alive. */
+    ClusterSnapshot snapshot(int step) {
+        Instant time = START.plusMillis(200L * step);
+        boolean died = !time.isBefore(START.minus(DEATH_AGE));
+        Random random = new Random(step);
+        List<NodeSnapshot> nodes = new ArrayList<>();
+        List<ProcessSnapshot> programs = new ArrayList<>();
+        for (int node = 0; node < names.size(); node++) {
+            if (node != DEAD || !died) {
+                List<ProcessSnapshot> here = programsOn(node, step, random);
+                programs.addAll(here);
+                nodes.add(node(node, here, random));
+            }
+        }
+        SiteSnapshot site =
+                new SiteSnapshot(SITE, true, Optional.of(0), true, nodes.size(), 0, 0, 0, 0, 0, 0, 0, Optional.empty());
+        PolicySnapshot policy = new PolicySnapshot(
+                "partial", 3, Map.of("automation", "partial"), 1, "root@node1", SampleCluster.CHANGE_TIME);
+        return new ClusterSnapshot(
+                time,
+                "console",
+                nodes,
+                programs,
+                activities(),
+                recommendations(),
+                policy,
+                List.of(site),
+                died ? List.of(loss()) : List.of());
+    }
+
+    /** Pairs of nodes have as many programs as two average nodes. */
+    private int count(int node) {
+        int difference = (int) (programsPerNode * 0.9 * Math.sin(node - node % 2));
+        return node % 83 == CROWDED ? cpus + cpus / 2 : programsPerNode + (node % 2 == 0 ? difference : -difference);
+    }
+
+    private List<ProcessSnapshot> programsOn(int node, int step, Random random) {
+        int count = count(node);
+        double share = Math.min(1, (double) cpus / Math.max(1, count));
+        List<ProcessSnapshot> programs = new ArrayList<>();
+        for (int place = 0; place < count; place++) {
+            // The last program of each node is replaced every 10 s, and every third program is a guest.
+            int generation = place == count - 1 ? Math.floorMod(Math.floorDiv(step + node, 50), 2) : 0;
+            ProcessKey key = new ProcessKey(name(place % 3 == 2 ? 0 : node), pid(node, place + generation));
+            boolean away = !key.home().equals(name(node));
+            double cpu = share * (94 + 6 * random.nextDouble());
+            long resident = (node == SHORT_OF_MEMORY && place == 0 ? 41_000 : 40 + key.pid() * 37L % 2_000) * MIB;
+            programs.add(new ProcessSnapshot(
+                    key,
+                    name(node),
+                    away ? Residency.AWAY : Residency.AT_HOME,
+                    away ? 1 : 0,
+                    USERS.get(key.pid() % USERS.size()),
+                    command(key),
+                    1,
+                    cpu,
+                    1,
+                    600,
+                    resident,
+                    640_000,
+                    away ? 1 : 0,
+                    away ? 48_213 : 0,
+                    away ? new CallTraffic(96, 40_960, 0.03) : CallTraffic.NONE,
+                    0,
+                    Optional.empty(),
+                    Optional.empty(),
+                    ProcessTerms.DEFAULT));
+        }
+        return programs;
+    }
+
+    private static int pid(int node, int place) {
+        return 2_000 + 100 * node + place;
+    }
+
+    static String command(ProcessKey key) {
+        return COMMANDS.get(key.pid() % COMMANDS.size());
+    }
+
+    ProcessKey key(int node, int place) {
+        return new ProcessKey(name(node), pid(node, place));
+    }
+
+    private NodeSnapshot node(int node, List<ProcessSnapshot> programs, Random random) {
+        boolean stalls = node % 97 == SHORT_OF_MEMORY;
+        double demand = programs.size() * (0.98 + 0.02 * random.nextDouble());
+        long used = stalls
+                ? MEMORY / 100 * 97
+                : Math.min(
+                        MEMORY / 10 * 9,
+                        3_000 * MIB
+                                + programs.stream()
+                                        .mapToLong(ProcessSnapshot::residentBytes)
+                                        .sum());
+        NodeAvailability availability = node == DRAINING
+                ? new NodeAvailability(
+                        NodeAvailability.State.DRAINING,
+                        "new memory",
+                        "root@node1",
+                        SampleCluster.CHANGE_TIME,
+                        programs.size(),
+                        List.of(key(DRAINING, 0) + ": it shares memory with another program"))
+                : NodeAvailability.OPEN;
+        int guests = (int) programs.stream()
+                .filter(program -> program.residency() == Residency.AWAY)
+                .count();
+        return new NodeSnapshot(
+                name(node),
+                "10.0.0.1:7801",
+                false,
+                false,
+                cpus,
+                2600,
+                0.9,
+                demand,
+                demand,
+                MEMORY,
+                MEMORY - used,
+                demand > cpus ? 46 : 0.4,
+                stalls ? 31 : 0,
+                0.2,
+                stalls ? 0.31 : 0,
+                guests,
+                0,
+                CpuSnapshot.NONE,
+                availability,
+                SITE,
+                "partial",
+                random.nextInt(1_000));
+    }
+
+    private NodeLoss loss() {
+        List<NodeLoss.Program> lost = IntStream.range(0, 3)
+                .mapToObj(place -> key(DEAD, place))
+                .map(key -> new NodeLoss.Program(key, USERS.get(key.pid() % USERS.size()), command(key)))
+                .toList();
+        return new NodeLoss(name(DEAD), SITE, START.minus(DEATH_AGE), false, lost);
+    }
+
+    private List<Activity> activities() {
+        return IntStream.range(0, Math.min(64, names.size() / 3))
+                .filter(node -> count(node + DRAINING + 1) > 2)
+                .mapToObj(i -> {
+                    int node = i + DRAINING + 1;
+                    MoveResult moved = new MoveResult.Moved(new LastMove(name(0), name(node), 96 * MIB, 412, 38.5));
+                    return new Activity(
+                            i,
+                            new ProcessKey(name(0), pid(node, 2)),
+                            name(0),
+                            name(node),
+                            MovePhase.DONE,
+                            0,
+                            0,
+                            21_000 + 40_000L * i,
+                            Optional.of(moved),
+                            "");
+                })
+                .toList();
+    }
+
+    private List<Recommendation> recommendations() {
+        return List.of(new Recommendation(
+                key(CROWDED, 0),
+                name(CROWDED),
+                name(3),
+                "leaves a crowded node",
+                74,
+                730 * MIB,
+                List.of("saves 74.0 s over the rest of its life, which is expected to be 640 s")));
+    }
+}

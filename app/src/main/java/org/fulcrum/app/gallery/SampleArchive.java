@@ -1,0 +1,162 @@
+package org.fulcrum.app.gallery;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.Archive;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.ClusterSample;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.EventList;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodeSample;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.ProcessKey;
+
+/** An invented past for a generated cluster. */
+final class SampleArchive implements Archive {
+    private static final int SAMPLES = 360;
+    private static final int SAMPLE_SECONDS = 10;
+    private static final int MOVES = 40;
+
+    private final GeneratedCluster cluster;
+    private final ClusterSnapshot now;
+
+    SampleArchive(GeneratedCluster cluster, ClusterSnapshot now) {
+        this.cluster = cluster;
+        this.now = now;
+    }
+
+    private Instant timeOf(int sample) {
+        return now.takenAt().minusSeconds((long) SAMPLE_SECONDS * (SAMPLES - sample));
+    }
+
+    /** Returns a curve between 0.5 and 1 that ends at 1. */
+    private static double wave(int sample, double period) {
+        double age = SAMPLES - sample;
+        return 0.75 + 0.2 * Math.cos(age / period) + 0.05 * Math.cos(age / 7);
+    }
+
+    @Override
+    public CompletableFuture<List<ClusterSample>> clusterSamples() {
+        List<NodeSnapshot> nodes =
+                now.nodes().stream().filter(node -> !node.observer()).toList();
+        double cpus = nodes.stream().mapToDouble(NodeSnapshot::cpuCount).sum();
+        double demand = nodes.stream().mapToDouble(NodeSnapshot::demand).sum();
+        long memory = nodes.stream().mapToLong(NodeSnapshot::memoryTotalBytes).sum();
+        long used = memory
+                - nodes.stream().mapToLong(NodeSnapshot::memoryAvailableBytes).sum();
+        return CompletableFuture.completedFuture(IntStream.range(0, SAMPLES)
+                .mapToObj(i -> new ClusterSample(
+                        timeOf(i),
+                        nodes.size()
+                                + (int) now.losses().stream()
+                                        .filter(loss -> loss.since().isAfter(timeOf(i)))
+                                        .count(),
+                        cpus,
+                        demand * wave(i, 40),
+                        memory,
+                        (long) (used * wave(i, 90)),
+                        (int) (now.processes().size() * wave(i, 40)),
+                        i % 23 == 0 ? 1 + i % 3 : 0,
+                        i == 230 ? 1 : 0))
+                .toList());
+    }
+
+    @Override
+    public CompletableFuture<List<NodeSample>> nodeSamples(String name) {
+        return CompletableFuture.completedFuture(now.node(name).stream()
+                .flatMap(node -> IntStream.range(0, SAMPLES)
+                        .mapToObj(i -> new NodeSample(
+                                timeOf(i),
+                                node.cpuCount(),
+                                node.demand() * wave(i, 30),
+                                node.memoryTotalBytes(),
+                                (long) ((node.memoryTotalBytes() - node.memoryAvailableBytes()) * wave(i, 90)),
+                                node.memoryStall() * Math.max(0, 5 * wave(i, 90) - 4))))
+                .toList());
+    }
+
+    @Override
+    public CompletableFuture<EventList> events(Instant since) {
+        List<ClusterEvent> events = new ArrayList<>();
+        for (int i = MOVES; i > 0; i--) {
+            ProcessKey key = cluster.key(0, i % 5);
+            boolean automatic = i % 3 != 0;
+            boolean refused = i % 11 == 0;
+            events.add(new ClusterEvent(
+                    at(now.takenAt().minusSeconds(290L * i)),
+                    ClusterEvent.Kind.MOVE,
+                    key.home(),
+                    cluster.name(3 + i % 5),
+                    Optional.of(key),
+                    GeneratedCluster.command(key),
+                    "ada",
+                    automatic ? key.home() : "ada@console-1",
+                    automatic,
+                    automatic ? "leaves a crowded node" : "",
+                    refused ? ClusterEvent.Result.REFUSED : ClusterEvent.Result.DONE,
+                    refused ? "refused: the target has too little memory" : "moved: 96.0 MB, 412 ms, frozen 38 ms"));
+        }
+        for (NodeLoss loss : now.losses()) {
+            events.add(new ClusterEvent(
+                    at(loss.since()),
+                    ClusterEvent.Kind.DEATH,
+                    loss.node(),
+                    "",
+                    Optional.empty(),
+                    "",
+                    "",
+                    "",
+                    false,
+                    "",
+                    ClusterEvent.Result.LOST,
+                    loss.node() + " died"));
+            loss.programs()
+                    .forEach(program -> events.add(new ClusterEvent(
+                            at(loss.since()),
+                            ClusterEvent.Kind.LOSS,
+                            loss.node(),
+                            "",
+                            Optional.of(program.key()),
+                            program.command(),
+                            program.user(),
+                            "",
+                            false,
+                            "",
+                            ClusterEvent.Result.LOST,
+                            "lost with " + loss.node())));
+        }
+        events.add(new ClusterEvent(
+                at(now.takenAt().minusSeconds(120)),
+                ClusterEvent.Kind.DRAIN,
+                cluster.name(GeneratedCluster.DRAINING),
+                "",
+                Optional.empty(),
+                "",
+                "",
+                "root@node1",
+                false,
+                "new memory",
+                ClusterEvent.Result.DONE,
+                "drain ordered"));
+        events.removeIf(event -> event.time().toInstant().isBefore(since));
+        return CompletableFuture.completedFuture(new EventList(events, List.of(), false));
+    }
+
+    private static OffsetDateTime at(Instant time) {
+        return time.atOffset(ZoneOffset.UTC);
+    }
+
+    @Override
+    public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
+        return CompletableFuture.completedFuture(
+                cluster.snapshot((int) (Duration.between(now.takenAt(), time).toMillis() / 200)));
+    }
+}

@@ -1,0 +1,82 @@
+package org.fulcrum.bench;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.lab.Lab;
+
+/** Measures the window of the console with a generated cluster, beside a small cluster as the baseline. */
+final class ConsoleBench {
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final String BASELINE = "48 nodes, 200 programs";
+
+    private record Figure(String key, String name, String unit, Goal goal) {}
+
+    private static final List<Figure> FIGURES = List.of(
+            new Figure("first-map", "time until the first map", "ms", Goal.atMost(2_000)),
+            new Figure("map-update", "update of the overview, on the JavaFX thread", "ms", Goal.atMost(16)),
+            new Figure("map-frames", "scrolling the map during updates", "frames/s", Goal.atLeast(50)),
+            new Figure("table-update", "update of the table, on the JavaFX thread", "ms", Goal.atMost(16)),
+            new Figure("table-frames", "scrolling the table during updates", "frames/s", Goal.atLeast(50)),
+            new Figure("heap", "peak of the heap", "MB", Goal.atMost(400)));
+
+    private ConsoleBench() {}
+
+    static List<Measurement> measure() throws IOException {
+        Map<String, Samples> large = probe(1_000, 20_000);
+        Map<String, Samples> small = probe(48, 200);
+        List<Measurement> rows = new ArrayList<>();
+        for (Figure figure : FIGURES) {
+            rows.add(Measurement.withoutBaseline(
+                    "1,000 nodes, 20,000 programs: " + figure.name(),
+                    figure.unit(),
+                    Objects.requireNonNull(large.get(figure.key())),
+                    figure.goal()));
+            rows.add(Measurement.withoutBaseline(
+                    "the same with " + BASELINE,
+                    figure.unit(),
+                    Objects.requireNonNull(small.get(figure.key())),
+                    Goal.none()));
+        }
+        return rows;
+    }
+
+    /** Runs a console with the options of the product and software rendering, on a display of its own. */
+    private static Map<String, Samples> probe(int nodes, int programs) throws IOException {
+        String repository = System.getProperty("fulcrum.test.repository", ".");
+        Process display = new ProcessBuilder(
+                        "Xvfb", "-displayfd", "1", "-screen", "0", "1600x1000x24", "-nolisten", "tcp")
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            ProcessBuilder console = new ProcessBuilder(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "@" + repository + "/packaging/jvm/console.options",
+                    "-Dprism.order=sw",
+                    "-cp",
+                    repository + "/app/target/fulcrum-console.jar:" + repository + "/app/target/lib/*",
+                    "org.fulcrum.app.gallery.ConsoleProbe",
+                    Integer.toString(nodes),
+                    Integer.toString(programs));
+            console.environment().put("DISPLAY", ":" + display.inputReader().readLine());
+            return Lab.awaitResult(console.start(), TIMEOUT)
+                    .requireSuccess()
+                    .lines()
+                    .map(line -> List.of(line.split(" ", -1)))
+                    .collect(Collectors.toMap(
+                            List::getFirst,
+                            words -> new Samples(words.stream()
+                                    .skip(1)
+                                    .mapToDouble(Double::parseDouble)
+                                    .toArray())));
+        } finally {
+            display.destroy();
+        }
+    }
+}

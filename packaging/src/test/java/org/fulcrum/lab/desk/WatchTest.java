@@ -1,0 +1,144 @@
+package org.fulcrum.lab.desk;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.Waits;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Watches a lab with the console while programs are moved, a node dies, and all nodes go away. */
+@Tag("lab")
+@Tag("views.map")
+@Tag("views.overview")
+@Tag("views.search")
+@Tag("views.events")
+@Tag("window")
+@Isolated("the console must not miss its news because other labs take the processors")
+@Timeout(value = 6, unit = TimeUnit.MINUTES)
+class WatchTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Path PICTURES = Path.of("target", "pictures");
+    private static final Path LOG = Path.of("target", "watch-at-desk.log");
+
+    @Test
+    void programsAreMovedTogetherAndBySearchAndAreLostWithTheirNode() throws IOException {
+        try (Lab lab = Lab.up("t-watch", 3);
+                ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
+            int first = start(lab, 6001);
+            int second = start(lab, 6002);
+            int third = start(lab, 6003);
+            console.read("#automation", "manual on 3 of 3 nodes");
+
+            console.see(chip(third));
+            console.press(chip(first));
+            console.addToSelection(chip(second));
+            console.drag(chip(first), "#card-n2");
+            console.see("2 of 2 programs can move");
+            console.picture(PICTURES.resolve("real-drag-several.png"));
+            console.drop();
+            console.read(".toast", "2 programs moved.");
+            awaitNodes(lab, List.of(first, second, third), "n2", "n2", "n1");
+
+            console.shortcut("K");
+            console.write("#search-field", "sleep 6003");
+            console.type("#search-field", "ENTER");
+            console.read("#why-slow-text", "");
+            console.press("#programs-move");
+            console.press("n3");
+            console.type("#node-chooser .list-view", "ENTER");
+            awaitNodes(lab, List.of(first, second, third), "n2", "n2", "n3");
+
+            console.press("#screen-overview");
+            console.see("#card-n2 " + chip(second));
+            new NodeRuntime(lab, "n2").kill();
+            console.read("#card-n2 .loss-count", "2 programs lost");
+            console.read(".toast", "n2 has died.");
+            console.read("#attention-lost-n2 .attention-text", "2 programs were lost with n2: sleep, sleep");
+            console.read("#figure-nodes", "2 of 3, 1 dead");
+            console.awaitGone(chip(first));
+            console.picture(PICTURES.resolve("real-death.png"));
+
+            console.press("#screen-events");
+            console.see("death");
+            console.picture(PICTURES.resolve("real-events.png"));
+            console.press("#screen-overview");
+            console.press("#attention-lost-n2 .button");
+            console.read("#node-title", "n2");
+            console.picture(PICTURES.resolve("real-dead-node.png"));
+
+            console.press("#screen-overview");
+            console.press("#attention-dead-n2 .button");
+            console.awaitGone("#card-n2 .loss-count");
+            Waits.until(
+                    "n3 knows of the dismissal",
+                    TIMEOUT,
+                    () -> lab.json("n3", "top")
+                            .getAsJsonObject()
+                            .getAsJsonArray("losses")
+                            .isEmpty());
+
+            console.type("#history-slider", "LEFT");
+            console.type("#history-slider", "LEFT");
+            console.read("#history-time", ":");
+            console.see("#card-n1");
+            console.picture(PICTURES.resolve("real-history.png"));
+        }
+    }
+
+    @Test
+    void theConsoleReconnectsAfterAllSeedsWereAway() throws IOException {
+        try (Lab lab = Lab.up("t-watch", 2);
+                ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
+            console.read("#automation", "on 2 of 2 nodes");
+            List<NodeRuntime> seeds = List.of(new NodeRuntime(lab, "n1"), new NodeRuntime(lab, "n2"));
+            seeds.forEach(NodeRuntime::kill);
+            console.read("#connection-banner", "No connection to the cluster. The data is ");
+            console.picture(PICTURES.resolve("real-no-connection.png"));
+            // By now the console has given up its connection, and has failed to open a new one.
+            console.read("#connection-banner", "The data is 2");
+
+            seeds.get(0).start();
+            seeds.get(1).start("n1");
+            console.awaitGone("#connection-banner");
+            int pid = start(lab, 6004);
+            console.drag(chip(pid), "#card-n2");
+            console.drop();
+            awaitNodes(lab, List.of(pid), "n2");
+        }
+    }
+
+    private static String chip(int pid) {
+        return "#chip-n1-" + pid;
+    }
+
+    /** Starts a program on n1 that sleeps for some seconds, and returns its pid. */
+    private static int start(Lab lab, int seconds) throws IOException {
+        // The shell is necessary: the command that enters the node stops when its own child is stopped.
+        Process run = lab.startCommand(
+                "n1", "sh", "-c", "fulcrum-run -- sh -c 'echo $$; exec sleep " + seconds + "'; exit $?");
+        return Integer.parseInt(run.inputReader().readLine());
+    }
+
+    private static void awaitNodes(Lab lab, List<Integer> pids, String... nodes) {
+        Supplier<List<String>> actual = () -> pids.stream()
+                .map(pid -> LabNode.of(lab, "n1")
+                        .process("n1", pid)
+                        .map(process -> process.get("node").getAsString())
+                        .orElse("none"))
+                .toList();
+        Waits.until(
+                "the programs run on " + List.of(nodes),
+                TIMEOUT,
+                () -> actual.get().equals(List.of(nodes)),
+                actual::get);
+    }
+}

@@ -1,0 +1,77 @@
+package org.fulcrum.views.map;
+
+import java.time.ZoneId;
+import javafx.geometry.Pos;
+import javafx.scene.control.Button;
+import javafx.scene.control.Label;
+import javafx.scene.layout.HBox;
+import javafx.scene.layout.VBox;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.Formats;
+import org.jspecify.annotations.Nullable;
+import org.kordamp.ikonli.feather.Feather;
+import org.kordamp.ikonli.javafx.FontIcon;
+
+/** The part of a card that shows the death of a node and the programs that were lost with it. */
+final class LossList extends VBox {
+    private static final double HEAD_HEIGHT = 34;
+    private static final double LINE_HEIGHT = 20;
+    private static final int COMMAND_CHARACTERS = 48;
+
+    private final ZoneId zone;
+    private final Label count = Controls.label("loss-count");
+    private final Button dismiss = new Button("Dismiss");
+    private final Label since = line("caption", "");
+    private final VBox lines = new VBox();
+    private @Nullable NodeLoss shown;
+
+    LossList(ZoneId zone, Runnable onDismiss) {
+        this.zone = zone;
+        getStyleClass().add("loss-list");
+        dismiss.getStyleClass().addAll("small", "loss-dismiss");
+        dismiss.setOnAction(event -> onDismiss.run());
+        HBox head = new HBox(8, count, Controls.space(), dismiss);
+        head.setAlignment(Pos.CENTER_LEFT);
+        head.setMinHeight(HEAD_HEIGHT);
+        getChildren().addAll(head, since, lines);
+    }
+
+    /** Returns the height of the list for a loss, in pixels. */
+    static double heightFor(NodeLoss loss) {
+        return HEAD_HEIGHT + LINE_HEIGHT * (1 + Math.min(loss.programs().size(), ChipSlots.MAX + 1));
+    }
+
+    void show(NodeLoss loss, boolean canDismiss) {
+        dismiss.setVisible(canDismiss);
+        if (loss.equals(shown)) {
+            return;
+        }
+        shown = loss;
+        int lost = loss.programs().size();
+        count.setText(lost == 0 ? "No program was lost" : Formats.quantity(lost, "program") + " lost");
+        since.setText((loss.back() ? "Died " : "Last news ") + Formats.time(loss.since(), zone));
+        lines.getChildren()
+                .setAll(Controls.lines(
+                        loss.programs(),
+                        ChipSlots.MAX,
+                        LossList::program,
+                        more -> line("caption", "and " + more + " more")));
+    }
+
+    private static Label program(NodeLoss.Program program) {
+        String owner = program.user().isEmpty() ? "" : "  " + PlainText.of(program.user());
+        Label label = line(
+                "lost-program",
+                program.key() + owner + "  " + Formats.shortCommand(program.command(), COMMAND_CHARACTERS));
+        label.setGraphic(new FontIcon(Feather.X_OCTAGON));
+        return label;
+    }
+
+    private static Label line(String styleClass, String text) {
+        Label label = Controls.label(styleClass, text);
+        label.setMinHeight(LINE_HEIGHT);
+        return label;
+    }
+}

@@ -1,0 +1,192 @@
+package org.fulcrum.views.overview;
+
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.views.decisions.SteadyRecommendations;
+import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.Freshness;
+import org.fulcrum.views.kit.NameOrder;
+import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.map.Trouble;
+
+/** Finds what needs the attention of an administrator, the worst first. Does not use JavaFX. */
+final class Attention {
+    /** Max number of rows that are shown. */
+    static final int MAX_ROWS = 8;
+
+    private static final int COMMAND_CHARACTERS = 24;
+    private static final int NAMED_PROGRAMS = 3;
+    private static final int REASON_CHARACTERS = 110;
+    private static final double MILLIS_PER_SECOND = 1_000;
+
+    /** The kinds of rows, in their order. */
+    enum Kind {
+        LOST,
+        DEAD,
+        MEMORY,
+        DRAIN,
+        SITE,
+        RECOMMENDATION
+    }
+
+    /**
+     * One row.
+     *
+     * @param kind kind of the row
+     * @param subject node, site or program that the row is about; unique within a kind
+     * @param text what is wrong
+     * @param action the row's button; does what the text says, even if the cluster has changed since
+     */
+    record Row(Kind kind, String subject, String text, Notice.Action action) {
+        String id() {
+            return "attention-" + kind.name().toLowerCase(Locale.ROOT) + "-" + subject.replace(':', '-');
+        }
+    }
+
+    /** The first rows, and the number of all. */
+    record Findings(List<Row> rows, int count) {}
+
+    private final OverviewCommands commands;
+    private final SteadyRecommendations recommendations;
+    private final ZoneId zone;
+
+    Attention(OverviewCommands commands, SteadyRecommendations recommendations, ZoneId zone) {
+        this.commands = commands;
+        this.recommendations = recommendations;
+        this.zone = zone;
+    }
+
+    Findings of(SnapshotIndex cluster) {
+        // A large cluster can have hundreds of findings, and only those that are shown get a text.
+        List<Supplier<Row>> all = new ArrayList<>();
+        List<NodeSnapshot> nodes = cluster.presentNodes();
+        Map<String, List<ProcessKey>> lostWith = new TreeMap<>(NameOrder.INSTANCE);
+        cluster.lostPrograms()
+                .forEach((key, node) -> lostWith.computeIfAbsent(node, name -> new ArrayList<>())
+                        .add(key));
+        lostWith.forEach((node, keys) -> all.add(() -> lost(cluster, node, keys)));
+        cluster.snapshot().losses().stream().filter(loss -> !loss.back()).forEach(loss -> all.add(() -> dead(loss)));
+        nodes.stream()
+                .filter(node -> Trouble.of(node, Optional.empty()) == Trouble.MEMORY)
+                .forEach(node -> all.add(() -> memory(cluster, node)));
+        nodes.stream()
+                .filter(node -> node.availability().state() == NodeAvailability.State.DRAINING
+                        && !node.availability().stuck().isEmpty())
+                .forEach(node -> all.add(() -> stuckDrain(node)));
+        cluster.snapshot().sites().stream().filter(Attention::isSilent).forEach(site -> all.add(() -> silent(site)));
+        recommendations.shown().forEach(move -> all.add(() -> recommended(move)));
+        return new Findings(all.stream().limit(MAX_ROWS).map(Supplier::get).toList(), all.size());
+    }
+
+    private Row lost(SnapshotIndex cluster, String node, List<ProcessKey> keys) {
+        String names = keys.stream()
+                .sorted()
+                .limit(NAMED_PROGRAMS)
+                .map(key -> lostName(cluster, node, key))
+                .collect(Collectors.joining(", "));
+        String text = "%s lost with %s: %s%s"
+                .formatted(
+                        Formats.quantity(keys.size(), "program was", "programs were"),
+                        node,
+                        names,
+                        keys.size() > NAMED_PROGRAMS ? " and " + (keys.size() - NAMED_PROGRAMS) + " more" : "");
+        Runnable show = cluster.loss(node).isPresent() ? () -> commands.showNode(node) : commands::showLostPrograms;
+        return new Row(Kind.LOST, node, text, new Notice.Action("Show", show));
+    }
+
+    private static String lostName(SnapshotIndex cluster, String node, ProcessKey key) {
+        return cluster.loss(node).stream()
+                .flatMap(loss -> loss.programs().stream())
+                .filter(program -> program.key().equals(key))
+                .map(NodeLoss.Program::command)
+                .findFirst()
+                .or(() -> cluster.snapshot().process(key).map(ProcessSnapshot::command))
+                .map(command -> name(command, key))
+                .orElse(key.toString());
+    }
+
+    private Row dead(NodeLoss loss) {
+        String text = loss.node() + " is dead; last news " + Formats.time(loss.since(), zone);
+        return new Row(Kind.DEAD, loss.node(), text, new Notice.Action("Dismiss", () -> commands.dismiss(loss.node())));
+    }
+
+    private Row memory(SnapshotIndex cluster, NodeSnapshot node) {
+        double stall = Trouble.stall(node);
+        String text = stall >= Trouble.HIGH_STALL
+                ? node.name() + " waits for memory " + Formats.percent(100 * stall) + " of the time"
+                : node.name() + " has only " + Formats.bytes(node.memoryAvailableBytes()) + " of memory left";
+        return cluster.programsOn(node.name()).stream()
+                .max(Comparator.comparingLong(ProcessSnapshot::residentBytes))
+                .map(largest -> new Row(
+                        Kind.MEMORY,
+                        node.name(),
+                        text + "; " + name(largest.command(), largest.key()) + " holds "
+                                + Formats.bytes(largest.residentBytes()),
+                        new Notice.Action("Move it", () -> commands.moveToBestNode(largest.key()))))
+                .orElseGet(() -> new Row(
+                        Kind.MEMORY,
+                        node.name(),
+                        text,
+                        new Notice.Action("Show", () -> commands.showNode(node.name()))));
+    }
+
+    /** Returns the name of a program without its arguments. */
+    private static String name(String command, ProcessKey key) {
+        return command.isBlank()
+                ? key.toString()
+                : Formats.shortCommand(command.strip().split(" ", 2)[0], COMMAND_CHARACTERS);
+    }
+
+    private Row stuckDrain(NodeSnapshot node) {
+        String reason =
+                PlainText.shortened(PlainText.of(node.availability().stuck().getFirst()), REASON_CHARACTERS);
+        return new Row(
+                Kind.DRAIN,
+                node.name(),
+                "The drain of " + node.name() + " is stuck. " + reason,
+                new Notice.Action("Show", () -> commands.showDrain(node.name())));
+    }
+
+    private static boolean isSilent(SiteSnapshot site) {
+        return !site.local()
+                && site.attached()
+                && (site.ageMillis() < 0 || site.ageMillis() >= Freshness.SILENT_MILLIS);
+    }
+
+    private Row silent(SiteSnapshot site) {
+        String text = "Site " + site.name()
+                + (site.ageMillis() < 0
+                        ? " has sent no news"
+                        : " has been silent for " + Formats.age(site.ageMillis()));
+        return new Row(Kind.SITE, site.name(), text, new Notice.Action("Detach…", () -> commands.detach(site.name())));
+    }
+
+    private Row recommended(Recommendation move) {
+        String gain = move.gainSeconds() < 0
+                ? ": it " + PlainText.of(move.cause())
+                : " to save about " + Formats.millis(move.gainSeconds() * MILLIS_PER_SECOND);
+        String text = "Move %s from %s to %s%s".formatted(recommendations.program(move), move.from(), move.to(), gain);
+        return new Row(
+                Kind.RECOMMENDATION,
+                move.process().toString(),
+                text,
+                new Notice.Action("Apply", () -> commands.apply(move)));
+    }
+}

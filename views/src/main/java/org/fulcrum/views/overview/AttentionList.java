@@ -1,0 +1,111 @@
+package org.fulcrum.views.overview;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javafx.geometry.Pos;
+import javafx.scene.control.Button;
+import javafx.scene.control.Label;
+import javafx.scene.control.ScrollPane;
+import javafx.scene.layout.HBox;
+import javafx.scene.layout.Priority;
+import javafx.scene.layout.VBox;
+import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.ListSync;
+import org.kordamp.ikonli.feather.Feather;
+import org.kordamp.ikonli.javafx.FontIcon;
+
+/**
+ * The list "Needs attention". While the pointer is over the list, its rows keep their places, texts and buttons. A row
+ * whose cause has gone is then only disabled.
+ */
+final class AttentionList extends VBox {
+    private static final double BUTTON_WIDTH = 72;
+
+    private final Label title = Controls.label("section-title", "Needs attention");
+    private final Label allWell = new Label("Nothing needs attention", new FontIcon(Feather.CHECK_CIRCLE));
+    private final VBox list = new VBox();
+    private final Map<String, RowView> views = new HashMap<>();
+    private Attention.Findings latest = new Attention.Findings(List.of(), 0);
+
+    AttentionList() {
+        super(6);
+        setId("attention");
+        getStyleClass().add("attention-list");
+        title.setId("attention-title");
+        allWell.getStyleClass().add("all-well");
+        ScrollPane scroll = new ScrollPane(list);
+        scroll.setFitToWidth(true);
+        scroll.setHbarPolicy(ScrollPane.ScrollBarPolicy.NEVER);
+        VBox.setVgrow(scroll, Priority.ALWAYS);
+        getChildren().addAll(title, scroll);
+        list.hoverProperty().addListener((observed, before, now) -> show(latest));
+    }
+
+    void show(Attention.Findings findings) {
+        latest = findings;
+        int shown = findings.rows().size();
+        title.setText(
+                findings.count() > shown
+                        ? "Needs attention (" + shown + " of " + Formats.count(findings.count()) + ")"
+                        : "Needs attention");
+        Set<String> ids = findings.rows().stream().map(Attention.Row::id).collect(Collectors.toSet());
+        if (list.isHover() && !views.isEmpty()) {
+            views.forEach((id, view) -> view.setDisable(!ids.contains(id)));
+            // New rows come last, where they push nothing away.
+            findings.rows().stream()
+                    .filter(row -> views.size() < Attention.MAX_ROWS && !views.containsKey(row.id()))
+                    .forEach(row -> list.getChildren().add(view(row)));
+        } else {
+            views.keySet().retainAll(ids);
+            ListSync.sync(
+                    list.getChildren(),
+                    shown == 0
+                            ? List.of(allWell)
+                            : findings.rows().stream().map(this::view).toList());
+        }
+    }
+
+    private RowView view(Attention.Row row) {
+        RowView view = views.computeIfAbsent(row.id(), id -> new RowView(row));
+        view.setDisable(false);
+        view.text.setText(row.text());
+        view.button.setText(row.action().label());
+        view.button.setOnAction(event -> row.action().callback().run());
+        return view;
+    }
+
+    private static final class RowView extends HBox {
+        private final Label text = Controls.label("attention-text");
+        private final Button button = new Button();
+
+        RowView(Attention.Row row) {
+            super(8);
+            setId(row.id());
+            getStyleClass().addAll("attention-row", "kind-" + row.kind().name().toLowerCase(Locale.ROOT));
+            setAlignment(Pos.CENTER_LEFT);
+            text.setWrapText(true);
+            text.setMinHeight(USE_PREF_SIZE);
+            text.setMaxWidth(Double.MAX_VALUE);
+            HBox.setHgrow(text, Priority.ALWAYS);
+            button.getStyleClass().add("small");
+            button.setMinWidth(BUTTON_WIDTH);
+            getChildren().addAll(new FontIcon(icon(row.kind())), text, button);
+        }
+
+        private static Feather icon(Attention.Kind kind) {
+            return switch (kind) {
+                case LOST -> Feather.X_OCTAGON;
+                case DEAD -> Feather.SERVER;
+                case MEMORY -> Feather.ALERT_TRIANGLE;
+                case DRAIN -> Feather.LOG_OUT;
+                case SITE -> Feather.WIFI_OFF;
+                case RECOMMENDATION -> Feather.COMPASS;
+            };
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package org.fulcrum.views.overview;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import org.fulcrum.runtime.api.ClusterSample;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.Freshness;
+import org.fulcrum.views.kit.SnapshotIndex;
+
+/** Computes the five figures of the local site from a snapshot and the samples of the last hour. */
+final class Figures {
+
+    /**
+     * One figure.
+     *
+     * @param id name of the figure, for stylesheets and tests
+     * @param title what is counted
+     * @param value the current value
+     * @param detail the total, or the parts of the value
+     * @param alarming whether something is gone or has failed
+     * @param history returns the value of a sample, for the sparkline
+     */
+    record Figure(
+            String id,
+            String title,
+            String value,
+            String detail,
+            boolean alarming,
+            ToDoubleFunction<ClusterSample> history) {}
+
+    private Figures() {}
+
+    static List<Figure> of(SnapshotIndex cluster, List<ClusterSample> lastHour) {
+        List<NodeSnapshot> nodes = cluster.presentNodes();
+        long dead = cluster.snapshot().losses().stream()
+                .filter(loss -> !loss.back())
+                .count();
+        long silent = nodes.stream()
+                .filter(node -> Freshness.of(node.ageMillis()) == Freshness.SILENT)
+                .count();
+        double demand = nodes.stream().mapToDouble(NodeSnapshot::demand).sum();
+        double cpus = nodes.stream().mapToDouble(NodeSnapshot::cpuCount).sum();
+        long memory = nodes.stream().mapToLong(NodeSnapshot::memoryTotalBytes).sum();
+        long used = memory
+                - nodes.stream().mapToLong(NodeSnapshot::memoryAvailableBytes).sum();
+        int lost = cluster.lostPrograms().size();
+        int moves = lastHour.stream().mapToInt(ClusterSample::moves).sum();
+        int failed = lastHour.stream().mapToInt(ClusterSample::failedMoves).sum();
+        return List.of(
+                new Figure(
+                        "nodes",
+                        "Nodes present",
+                        Formats.count(nodes.size() - silent),
+                        "of " + Formats.count(nodes.size() + dead) + (dead == 0 ? "" : ", " + dead + " dead"),
+                        dead + silent > 0,
+                        ClusterSample::nodes),
+                new Figure(
+                        "processors",
+                        "Processors wanted",
+                        number(demand),
+                        "of " + number(cpus),
+                        false,
+                        ClusterSample::demand),
+                new Figure(
+                        "memory",
+                        "Memory used",
+                        Formats.bytes(used),
+                        "of " + Formats.bytes(memory),
+                        false,
+                        ClusterSample::memoryUsedBytes),
+                new Figure(
+                        "programs",
+                        "Programs",
+                        Formats.count(cluster.runningCount()),
+                        Formats.count(cluster.awayCount()) + " away, " + Formats.count(lost) + " lost",
+                        lost > 0,
+                        ClusterSample::programs),
+                new Figure(
+                        "moves",
+                        "Moves, last hour",
+                        lastHour.isEmpty() ? Formats.UNKNOWN : Formats.count(moves),
+                        lastHour.isEmpty() ? "" : Formats.count(failed) + " failed",
+                        false,
+                        ClusterSample::moves));
+    }
+
+    private static String number(double value) {
+        return value >= 100 || value == Math.rint(value)
+                ? Formats.count(Math.round(value))
+                : String.format(Locale.ROOT, "%.1f", value);
+    }
+}

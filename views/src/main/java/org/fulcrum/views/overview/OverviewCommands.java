@@ -1,0 +1,29 @@
+package org.fulcrum.views.overview;
+
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Recommendation;
+
+/** What the buttons of the overview ask of the rest of the console. */
+public interface OverviewCommands {
+
+    /** Opens the screen of a node. */
+    void showNode(String node);
+
+    /** Opens the table of programs with only the lost programs. */
+    void showLostPrograms();
+
+    /** Opens the pane with the progress of a node's drain. */
+    void showDrain(String node);
+
+    /** Opens the pane that detaches a site. */
+    void detach(String site);
+
+    /** Dismisses the death of a node. */
+    void dismiss(String node);
+
+    /** Moves a program to the node that is best for it. */
+    void moveToBestNode(ProcessKey program);
+
+    /** Orders a recommended move, or shows a notice if the situation has changed. */
+    void apply(Recommendation recommendation);
+}

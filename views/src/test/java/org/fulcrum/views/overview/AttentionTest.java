@@ -1,0 +1,91 @@
+package org.fulcrum.views.overview;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.lang.reflect.Proxy;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.views.ClusterBuilder;
+import org.fulcrum.views.NodeBuilder;
+import org.fulcrum.views.Samples;
+import org.fulcrum.views.decisions.SteadyRecommendations;
+import org.fulcrum.views.kit.SnapshotIndex;
+import org.junit.jupiter.api.Test;
+
+class AttentionTest {
+    private final List<String> calls = new ArrayList<>();
+    private final OverviewCommands commands = (OverviewCommands) Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {OverviewCommands.class},
+            (proxy, method, arguments) -> calls.add(method.getName() + " " + arguments[0]));
+    private final SteadyRecommendations recommendations = new SteadyRecommendations(() -> 0);
+    private final Attention attention = new Attention(commands, recommendations, ZoneOffset.UTC);
+
+    @Test
+    void aHealthyClusterNeedsNoAttention() {
+        assertEquals(0, find(Samples.cluster(Samples.process("n1", 7, "n2"))).count());
+    }
+
+    @Test
+    void rowsAreOrderedByGravityAndEachButtonActsOnItsSubject() {
+        ProcessSnapshot program = Samples.process("n1", 7, "n1");
+        Recommendation move = new Recommendation(program.key(), "n1", "n4", "leaves a crowded node", 74, 1, List.of());
+        List<Attention.Row> rows = find(new ClusterBuilder()
+                        .nodes(
+                                Samples.node("n4"),
+                                new NodeBuilder("n1").memoryStall(0.31).build(),
+                                new NodeBuilder("n2")
+                                        .availability(Samples.draining(1, "n2:5: it uses a GPU"))
+                                        .build())
+                        .processes(program)
+                        .recommendations(move)
+                        .sites(Samples.localSite("a"), Samples.siteWithoutReport("b"))
+                        .losses(Samples.death("n3", Samples.process("n3", 9, "n3")))
+                        .build())
+                .rows();
+        assertEquals(
+                List.of(
+                        "1 program was lost with n3: xz [Show]",
+                        "n3 is dead; last news 2026-01-02 03:03:05 UTC [Dismiss]",
+                        "n1 waits for memory 31 % of the time; xz holds 96.0 MiB [Move it]",
+                        "The drain of n2 is stuck. n2:5: it uses a GPU [Show]",
+                        "Site b has sent no news [Detach…]",
+                        "Move xz -T2 /srv/lib.tar from n1 to n4 to save about 1 min 14 s [Apply]"),
+                rows.stream()
+                        .map(row -> row.text() + " [" + row.action().label() + "]")
+                        .toList());
+        rows.forEach(row -> row.action().callback().run());
+        assertEquals(
+                List.of(
+                        "showNode n3",
+                        "dismiss n3",
+                        "moveToBestNode n1:7",
+                        "showDrain n2",
+                        "detach b",
+                        "apply " + move),
+                calls);
+    }
+
+    @Test
+    void onlyEightOfManyFindingsAreRows() {
+        Attention.Findings findings = find(new ClusterBuilder()
+                .losses(IntStream.range(10, 30)
+                        .mapToObj(number -> Samples.death("n" + number))
+                        .toArray(NodeLoss[]::new))
+                .build());
+        assertEquals(8, findings.rows().size());
+        assertEquals(20, findings.count());
+    }
+
+    private Attention.Findings find(ClusterSnapshot snapshot) {
+        SnapshotIndex cluster = new SnapshotIndex(snapshot);
+        recommendations.apply(cluster);
+        return attention.of(cluster);
+    }
+}

@@ -1,0 +1,36 @@
+package org.fulcrum.views.overview;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.fulcrum.runtime.api.ClusterSample;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.views.ClusterBuilder;
+import org.fulcrum.views.NodeBuilder;
+import org.fulcrum.views.Samples;
+import org.fulcrum.views.kit.SnapshotIndex;
+import org.junit.jupiter.api.Test;
+
+class FiguresTest {
+    @Test
+    void figuresCountTheLivingNodesOfTheLocalSiteAndTheMovesOfTheHour() {
+        ProcessSnapshot lost = Samples.process("n1", 9, "n3");
+        SnapshotIndex cluster = new SnapshotIndex(new ClusterBuilder()
+                .nodes(
+                        new NodeBuilder("n1").processors(4, 1.5).build(),
+                        new NodeBuilder("n2").processors(8, 2).build(),
+                        Samples.node("n3"),
+                        new NodeBuilder("b1").site("b").build())
+                .sites(Samples.localSite("a"), Samples.site("b", true, 0, 0))
+                .processes(Samples.process("n1", 7, "n1"), Samples.process("n1", 8, "n2"), lost)
+                .losses(Samples.death("n3", lost))
+                .build());
+        ClusterSample sample = new ClusterSample(Samples.TAKEN_AT, 3, 12, 1, 1, 1, 3, 4, 1);
+        assertEquals(
+                List.of("2 of 3, 1 dead", "3.5 of 12", "2 1 away, 1 lost", "8 2 failed"),
+                Figures.of(cluster, List.of(sample, sample)).stream()
+                        .filter(figure -> !figure.id().equals("memory"))
+                        .map(figure -> figure.value() + " " + figure.detail())
+                        .toList());
+    }
+}

@@ -1,0 +1,41 @@
+package org.fulcrum.views.overview;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.views.ClusterBuilder;
+import org.fulcrum.views.Samples;
+import org.fulcrum.views.kit.SnapshotIndex;
+import org.junit.jupiter.api.Test;
+
+class LossNoticesTest {
+    private final List<String> texts = new ArrayList<>();
+    private final LossNotices notices = new LossNotices(notice -> texts.add(notice.text()), node -> {});
+
+    @Test
+    void eachDeathIsAnnouncedOnceAndAReturnIsNoDeath() {
+        NodeLoss death = Samples.death("n2", Samples.process("n2", 9, "n2"));
+        NodeLoss back = new NodeLoss("n2", "a", death.since(), true, death.programs());
+        show();
+        List.of(death, death, back, back).forEach(this::show);
+        assertEquals(List.of("n2 has died. 1 program is lost."), texts);
+        show(death);
+        assertEquals(2, texts.size());
+    }
+
+    @Test
+    void theDeathOfARackIsOneNotice() {
+        show();
+        show(IntStream.range(0, 40)
+                .mapToObj(number -> Samples.death("r" + number))
+                .toArray(NodeLoss[]::new));
+        assertEquals(List.of("40 nodes have died."), texts);
+    }
+
+    private void show(NodeLoss... losses) {
+        notices.apply(new SnapshotIndex(new ClusterBuilder().losses(losses).build()));
+    }
+}
