@@ -3,6 +3,7 @@ package org.fulcrum.app;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -119,7 +120,7 @@ public final class ConsoleApp extends Application {
     private void showCluster(Connection newConnection, String description) {
         connection = newConnection;
         form = null;
-        windows().showCluster(newConnection, Clock.systemDefaultZone(), description);
+        windows().showCluster(newConnection, Clock.system(ZoneId.systemDefault()), description);
         if (options.screenshot != null) {
             ScreenshotTask order = new ScreenshotTask(
                     windows().scene(),

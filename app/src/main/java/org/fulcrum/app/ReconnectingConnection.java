@@ -79,7 +79,7 @@ final class ReconnectingConnection implements Connection, Archive {
         current = connection;
         openedAt = clock.instant();
         // Closing the connection ends this subscription.
-        Subscription unused = connection.subscribe(snapshot -> {
+        var _ = connection.subscribe(snapshot -> {
             if (connection.equals(current)) {
                 latest = snapshot;
                 news.receive(snapshot);

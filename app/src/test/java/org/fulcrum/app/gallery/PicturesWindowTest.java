@@ -17,6 +17,7 @@ import org.fulcrum.views.Display;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.Screenshot;
 import org.fulcrum.views.kit.Theme;
+import org.fulcrum.views.node.NodeView;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,12 +44,14 @@ class PicturesWindowTest {
                 small.open(ScreenName.PROGRAMS);
                 until(() -> small.table("#process-table").getItems().size() > 20);
                 robot.interact(
-                        () -> small.table("#process-table").getSelectionModel().select(3));
+                        () -> small.table("#process-table").getSelectionModel().select(7));
                 small.write("programs" + suffix);
                 for (ScreenName screen : List.of(ScreenName.DECISIONS, ScreenName.POLICY, ScreenName.NODE)) {
                     small.open(screen);
                     small.write(screen.word() + suffix);
                 }
+                robot.interact(() -> ((NodeView) small.console.lookup(".node-view")).select("node7"));
+                small.write("node-living" + suffix);
                 small.open(ScreenName.EVENTS);
                 until(() -> !small.table("#event-table").getItems().isEmpty());
                 small.write("events" + suffix);

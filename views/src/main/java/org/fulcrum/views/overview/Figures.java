@@ -74,7 +74,8 @@ final class Figures {
                         "programs",
                         "Programs",
                         Formats.count(cluster.runningCount()),
-                        Formats.count(cluster.awayCount()) + " away, " + Formats.count(lost) + " lost",
+                        (lost == 0 ? "" : Formats.count(lost) + " lost, ") + Formats.count(cluster.awayCount())
+                                + " away",
                         lost > 0,
                         ClusterSample::programs),
                 new Figure(

@@ -27,7 +27,7 @@ class FiguresTest {
                 .build());
         ClusterSample sample = new ClusterSample(Samples.TAKEN_AT, 3, 12, 1, 1, 1, 3, 4, 1);
         assertEquals(
-                List.of("2 of 3, 1 dead", "3.5 of 12", "2 1 away, 1 lost", "8 2 failed"),
+                List.of("2 of 3, 1 dead", "3.5 of 12", "2 1 lost, 1 away", "8 2 failed"),
                 Figures.of(cluster, List.of(sample, sample)).stream()
                         .filter(figure -> !figure.id().equals("memory"))
                         .map(figure -> figure.value() + " " + figure.detail())
