@@ -56,7 +56,7 @@ public final class ConsoleWindows implements AutoCloseable {
         OpenWindow window = new OpenWindow(stage, new ScaledPane());
         windows.add(window);
         stage.setTitle("Fulcrum");
-        stage.setScene(new Scene(window.root()));
+        stage.setScene(new Scene(window.root(), size.width(), size.height()));
         stage.setWidth(size.width());
         stage.setHeight(size.height());
         stage.setOnCloseRequest(event -> {

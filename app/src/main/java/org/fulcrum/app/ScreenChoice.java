@@ -1,9 +1,12 @@
 package org.fulcrum.app;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javafx.scene.Node;
 import javafx.scene.control.ContentDisplay;
 import javafx.scene.control.ToggleButton;
@@ -33,21 +36,29 @@ final class ScreenChoice extends SegmentedButton {
         });
     }
 
-    /** Adds a screen. The first screen is shown immediately. */
-    void addScreen(ScreenName name, Node view, Screen screen) {
+    /** Adds a screen. The first screen is shown immediately. The others are created when they are first chosen. */
+    <V extends Node & Screen> Supplier<V> addScreen(ScreenName name, Supplier<V> factory) {
+        List<V> created = new ArrayList<>();
+        Supplier<V> view = () -> {
+            if (created.isEmpty()) {
+                created.add(factory.get());
+            }
+            return created.getFirst();
+        };
         ToggleButton button = new ToggleButton(name.title, new FontIcon(name.icon));
         button.setId("screen-" + name.word());
         button.setTooltip(new Tooltip(name.title + " (Ctrl+" + name.key.getChar() + ")"));
         button.selectedProperty().subscribe(selected -> {
             if (selected) {
-                container.setCenter(view);
-                visible = screen;
-                Optional.ofNullable(latest).ifPresent(screen::show);
+                container.setCenter(view.get());
+                visible = view.get();
+                Optional.ofNullable(latest).ifPresent(visible::show);
             }
         });
         buttons.put(name, button);
         getButtons().add(button);
         button.setSelected(buttons.size() == 1);
+        return view;
     }
 
     void choose(ScreenName name) {

@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javafx.scene.Node;
 import javafx.scene.layout.BorderPane;
 import org.fulcrum.runtime.api.Archive;
@@ -21,7 +22,6 @@ import org.fulcrum.views.events.EventsView;
 import org.fulcrum.views.kit.HomePalette;
 import org.fulcrum.views.kit.Notice;
 import org.fulcrum.views.kit.ProgramCommands;
-import org.fulcrum.views.kit.Screen;
 import org.fulcrum.views.kit.SnapshotIndex;
 import org.fulcrum.views.map.ChooserLayer;
 import org.fulcrum.views.map.MapCommands;
@@ -56,9 +56,9 @@ final class Screens implements ProgramCommands, OverviewCommands {
     private final LossNotices deaths;
     private final ChooserLayer chooser;
     private final SearchLayer search;
-    private final OverviewView overview;
-    private final ProcessesView programs;
-    private final NodeView node;
+    private final Supplier<OverviewView> overview;
+    private final Supplier<ProcessesView> programs;
+    private final Supplier<NodeView> node;
     private final List<Node> layers;
 
     Screens(Operator operator, Notice.Board notices, Clock clock, Executor fxThread, Executor background) {
@@ -76,25 +76,23 @@ final class Screens implements ProgramCommands, OverviewCommands {
         search = new SearchLayer(fxThread, background, this::showMatch);
         MapView mapView = new MapView(
                 map, mapController, new MapCommands(drains, sites, this::showNode, chooser::chooseFor), palette, clock);
-        overview = new OverviewView(mapView, map, recommendations, this, archive, clock, fxThread);
-        programs = new ProcessesView(operator, this, notices, palette, fxThread, background);
-        node = new NodeView(archive, drains, this, palette, clock, fxThread);
-        add(ScreenName.OVERVIEW, overview);
-        add(ScreenName.PROGRAMS, programs);
-        add(ScreenName.DECISIONS, new DecisionsView(recommendations, this, notices));
-        add(ScreenName.POLICY, new PolicyView(policyModel, new PolicyController(operator, policyModel, fxThread)));
-        add(ScreenName.NODE, node);
-        add(ScreenName.EVENTS, new EventsView(archive, notices, clock, fxThread, background));
+        overview = choice.addScreen(
+                ScreenName.OVERVIEW,
+                () -> new OverviewView(mapView, map, recommendations, this, archive, clock, fxThread));
+        programs = choice.addScreen(
+                ScreenName.PROGRAMS, () -> new ProcessesView(operator, this, notices, palette, fxThread, background));
+        choice.addScreen(ScreenName.DECISIONS, () -> new DecisionsView(recommendations, this, notices));
+        choice.addScreen(
+                ScreenName.POLICY,
+                () -> new PolicyView(policyModel, new PolicyController(operator, policyModel, fxThread)));
+        node = choice.addScreen(ScreenName.NODE, () -> new NodeView(archive, drains, this, palette, clock, fxThread));
+        choice.addScreen(ScreenName.EVENTS, () -> new EventsView(archive, notices, clock, fxThread, background));
         place.setMinSize(0, 0);
         layers = List.of(
                 new PlanLayer(drainModel, drains, new DrainView(drainModel, drains)),
                 new PlanLayer(detachModel, sites, new DetachView(detachModel, sites, palette)),
                 chooser,
                 search);
-    }
-
-    private <V extends Node & Screen> void add(ScreenName name, V view) {
-        choice.addScreen(name, view, view);
     }
 
     private static long nowMillis() {
@@ -139,14 +137,14 @@ final class Screens implements ProgramCommands, OverviewCommands {
             case Match.OfUser found -> showPrograms(found.title());
             case Match.OfProgram found -> {
                 choice.choose(ScreenName.PROGRAMS);
-                programs.select(found.key());
+                programs.get().select(found.key());
             }
         }
     }
 
     private void showPrograms(String filter) {
         choice.choose(ScreenName.PROGRAMS);
-        programs.filter(filter);
+        programs.get().filter(filter);
     }
 
     @Override
@@ -161,7 +159,7 @@ final class Screens implements ProgramCommands, OverviewCommands {
 
     @Override
     public void drag(List<ProcessKey> keys) {
-        overview.showPresent();
+        overview.get().showPresent();
         if (mapController.startDrag(keys)) {
             choice.choose(ScreenName.OVERVIEW);
         }
@@ -175,7 +173,7 @@ final class Screens implements ProgramCommands, OverviewCommands {
     @Override
     public void showNode(String name) {
         choice.choose(ScreenName.NODE);
-        node.select(name);
+        node.get().select(name);
     }
 
     @Override

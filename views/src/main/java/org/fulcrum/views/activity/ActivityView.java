@@ -16,6 +16,7 @@ import javafx.scene.control.Tooltip;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
+import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.activity.ActivityModel.Row;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.SnapshotIndex;
@@ -31,6 +32,7 @@ public final class ActivityView extends VBox {
     private final ActivityModel model = new ActivityModel();
     private final ObservableList<Row> rows = FXCollections.observableArrayList();
     private final Label title = Controls.label("section-title", "Activity");
+    private List<Object> shownContent = List.of();
 
     /** Creates an empty list. */
     public ActivityView() {
@@ -57,6 +59,18 @@ public final class ActivityView extends VBox {
 
     /** Shows the moves and deaths of a snapshot. While the pointer is over the list, its rows keep their places. */
     public void show(SnapshotIndex cluster) {
+        ClusterSnapshot snapshot = cluster.snapshot();
+        List<Object> content = List.of(
+                snapshot.takenAt().getEpochSecond(),
+                snapshot.losses(),
+                snapshot.activities().stream()
+                        .map(move -> move.plusAge(-move.ageMillis()))
+                        .toList());
+        // If only the ages have changed, one update per second is enough.
+        if (content.equals(shownContent)) {
+            return;
+        }
+        shownContent = content;
         List<Row> latest = model.rows(cluster);
         Row selected = list.getSelectionModel().getSelectedItem();
         if (list.isHover() && !rows.isEmpty()) {
