@@ -116,12 +116,13 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         bar.show(cluster);
         activity.show(cluster);
         status.show(cluster);
-        banner.update();
+        updateAges();
     }
 
     private void updateAges() {
         banner.update();
         status.updateAge();
+        screens.showConnected(!news.isLost());
     }
 
     /** Shows a screen. */

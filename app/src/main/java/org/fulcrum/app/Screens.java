@@ -123,6 +123,10 @@ final class Screens implements ProgramCommands, OverviewCommands {
         choice.show(cluster);
     }
 
+    void showConnected(boolean connected) {
+        overview.get().showConnected(connected);
+    }
+
     void search() {
         search.begin();
     }

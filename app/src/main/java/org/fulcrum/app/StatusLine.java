@@ -47,7 +47,6 @@ final class StatusLine extends HBox {
         int observers = snapshot.nodes().size() - cluster.nodes().size();
         members.setText(Formats.quantity(nodes, "node") + sites + ", " + Formats.quantity(observers, "observer"));
         processes.setText(Formats.quantity(cluster.runningCount(), "program"));
-        updateAge();
     }
 
     void updateAge() {

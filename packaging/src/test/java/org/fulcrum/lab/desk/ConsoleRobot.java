@@ -85,8 +85,8 @@ final class ConsoleRobot {
                 robot.drag(await(words.get(1))).moveTo(target);
             }
             case "gone" ->
-                awaitFound(() -> Optional.of(true)
-                        .filter(unused -> findVisible(words.get(1)).isEmpty()));
+                awaitFound(() ->
+                        Optional.of(true).filter(_ -> findVisible(words.get(1)).isEmpty()));
             case "id" -> {
                 return await(words.get(1)).getId();
             }

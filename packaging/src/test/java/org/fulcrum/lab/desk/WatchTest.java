@@ -3,6 +3,7 @@ package org.fulcrum.lab.desk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -51,7 +52,7 @@ class WatchTest {
             console.shortcut("K");
             console.write("#search-field", "sleep 6003");
             console.type("#search-field", "ENTER");
-            console.read("#why-slow-text", "");
+            console.read("#why-slow-text", "sleeps");
             console.press("#programs-move");
             console.press("n3");
             console.type("#node-chooser .list-view", "ENTER");
@@ -60,6 +61,7 @@ class WatchTest {
             console.press("#screen-overview");
             console.see("#card-n2 " + chip(second));
             new NodeRuntime(lab, "n2").kill();
+            Instant death = Instant.now();
             console.read("#card-n2 .loss-count", "2 programs lost");
             console.read(".toast", "n2 has died.");
             console.read("#attention-lost-n2 .attention-text", "2 programs were lost with n2: sleep, sleep");
@@ -76,6 +78,14 @@ class WatchTest {
             console.picture(PICTURES.resolve("real-dead-node.png"));
 
             console.press("#screen-overview");
+            // Each key goes 10 s back. A node counts as dead only after 8 s.
+            for (long age = Duration.between(death, Instant.now()).toSeconds(); age > 3; age -= 10) {
+                console.type("#history-slider", "LEFT");
+            }
+            console.see("#card-n2 .node-facts");
+            console.picture(PICTURES.resolve("real-history.png"));
+            console.press("#history-now");
+
             console.press("#attention-dead-n2 .button");
             console.awaitGone("#card-n2 .loss-count");
             Waits.until(
@@ -85,12 +95,6 @@ class WatchTest {
                             .getAsJsonObject()
                             .getAsJsonArray("losses")
                             .isEmpty());
-
-            console.type("#history-slider", "LEFT");
-            console.type("#history-slider", "LEFT");
-            console.read("#history-time", ":");
-            console.see("#card-n1");
-            console.picture(PICTURES.resolve("real-history.png"));
         }
     }
 
@@ -102,6 +106,7 @@ class WatchTest {
             List<NodeRuntime> seeds = List.of(new NodeRuntime(lab, "n1"), new NodeRuntime(lab, "n2"));
             seeds.forEach(NodeRuntime::kill);
             console.read("#connection-banner", "No connection to the cluster. The data is ");
+            console.see("Unknown without a connection");
             console.picture(PICTURES.resolve("real-no-connection.png"));
             // By now the console has given up its connection, and has failed to open a new one.
             console.read("#connection-banner", "The data is 2");

@@ -97,8 +97,8 @@ public final class EventsView extends VBox implements Screen {
         table.addColumn("Kind", 62, event -> event.kind().word());
         table.addColumn("Node", 110, EventText::node);
         table.addWideColumn("Program or event", 170, EventText::subject);
-        table.addColumn("Asked by", 124, EventText::askedBy);
-        table.addWideColumn("Reason", 170, EventText::reason);
+        table.addColumn("Asked by", 150, EventText::askedBy);
+        table.addWideColumn("Reason", 144, EventText::reason);
         table.addColumn("Result", 72, event -> event.result().word());
         table.addWideColumn("Details", 220, event -> PlainText.of(event.detail()))
                 .visibleProperty()

@@ -15,7 +15,7 @@ public final class PressureLabel extends HBox {
 
     private static final PseudoClass HIGH = PseudoClass.getPseudoClass("high");
 
-    private static final double WIDTH = 64;
+    private static final double WIDTH = 50;
 
     private final String resource;
     private final Label figure = Controls.label("figure");

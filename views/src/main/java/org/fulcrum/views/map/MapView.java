@@ -10,6 +10,7 @@ import java.util.Optional;
 import javafx.animation.Animation;
 import javafx.animation.KeyFrame;
 import javafx.animation.Timeline;
+import javafx.css.PseudoClass;
 import javafx.geometry.Bounds;
 import javafx.geometry.Insets;
 import javafx.geometry.Point2D;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Draws the map: one lane per site, and in each lane a card or a tile per node. */
 public final class MapView extends StackPane {
+    private static final PseudoClass FITS = PseudoClass.getPseudoClass("fits");
     private static final double PADDING = 12;
     private static final double SELECTED_CARD_WIDTH = 340;
 
@@ -108,6 +110,9 @@ public final class MapView extends StackPane {
         scroll.setHbarPolicy(ScrollPane.ScrollBarPolicy.NEVER);
         // A bar that comes and goes would change the width of all cards.
         scroll.setVbarPolicy(ScrollPane.ScrollBarPolicy.ALWAYS);
+        Runnable markFit = () -> pseudoClassStateChanged(FITS, content.getHeight() <= scroll.getHeight());
+        content.heightProperty().subscribe(height -> markFit.run());
+        scroll.heightProperty().subscribe(height -> markFit.run());
         scroll.setFocusTraversable(false);
         // A ScrollPane takes the keyboard focus on each mouse press that it receives. The pressed chip would lose the
         // focus, so the content consumes the event.

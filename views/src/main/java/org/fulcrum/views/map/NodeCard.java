@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeCard extends VBox implements NodeControl {
     /** Min width of a readable card, in pixels. */
-    static final double MIN_WIDTH = 326;
+    static final double MIN_WIDTH = 306;
 
     private static final double GAP = 6;
     private static final double CHIP_GAP = 2;

@@ -84,6 +84,9 @@ final class Attention {
         lostWith.forEach((node, keys) -> all.add(() -> lost(cluster, node, keys)));
         cluster.snapshot().losses().stream().filter(loss -> !loss.back()).forEach(loss -> all.add(() -> dead(loss)));
         nodes.stream()
+                .filter(node -> Trouble.of(node, Optional.empty()) == Trouble.SILENT)
+                .forEach(node -> all.add(() -> silent(node)));
+        nodes.stream()
                 .filter(node -> Trouble.of(node, Optional.empty()) == Trouble.MEMORY)
                 .forEach(node -> all.add(() -> memory(cluster, node)));
         nodes.stream()
@@ -125,6 +128,12 @@ final class Attention {
     private Row dead(NodeLoss loss) {
         String text = loss.node() + " is dead; last news " + Formats.time(loss.since(), zone);
         return new Row(Kind.DEAD, loss.node(), text, new Notice.Action("Dismiss", () -> commands.dismiss(loss.node())));
+    }
+
+    /** A node whose runtime hangs stays in the group for a while, and so does not count as dead. */
+    private Row silent(NodeSnapshot node) {
+        String text = node.name() + " has been silent for " + Formats.age(node.ageMillis());
+        return new Row(Kind.DEAD, node.name(), text, new Notice.Action("Show", () -> commands.showNode(node.name())));
     }
 
     private Row memory(SnapshotIndex cluster, NodeSnapshot node) {

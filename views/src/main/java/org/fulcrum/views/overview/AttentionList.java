@@ -27,7 +27,8 @@ final class AttentionList extends VBox {
     private static final double BUTTON_WIDTH = 72;
 
     private final Label title = Controls.label("section-title", "Needs attention");
-    private final Label allWell = new Label("Nothing needs attention", new FontIcon(Feather.CHECK_CIRCLE));
+    private final Label allWell = new Label();
+    private final FontIcon tick = new FontIcon(Feather.CHECK_CIRCLE);
     private final VBox list = new VBox();
     private final Map<String, RowView> views = new HashMap<>();
     private Attention.Findings latest = new Attention.Findings(List.of(), 0);
@@ -44,6 +45,12 @@ final class AttentionList extends VBox {
         VBox.setVgrow(scroll, Priority.ALWAYS);
         getChildren().addAll(title, scroll);
         list.hoverProperty().addListener((observed, before, now) -> show(latest));
+    }
+
+    /** An empty list is good news only while news arrives. */
+    void showConnected(boolean connected) {
+        allWell.setText(connected ? "Nothing needs attention" : "Unknown without a connection");
+        allWell.setGraphic(connected ? tick : null);
     }
 
     void show(Attention.Findings findings) {

@@ -55,6 +55,11 @@ public final class OverviewView extends BorderPane implements Screen {
         attentionList.show(attention.of(cluster));
     }
 
+    /** Shows whether the console receives news of the cluster. */
+    public void showConnected(boolean connected) {
+        attentionList.showConnected(connected);
+    }
+
     /** Returns the map from an earlier time to the present. */
     public void showPresent() {
         history.showPresent();

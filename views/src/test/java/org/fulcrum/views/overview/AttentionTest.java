@@ -73,6 +73,15 @@ class AttentionTest {
     }
 
     @Test
+    void aSilentNodeNeedsAttentionBeforeItCountsAsDead() {
+        ClusterSnapshot cluster = new ClusterBuilder()
+                .nodes(new NodeBuilder("n1").ageMillis(25_000).build())
+                .build();
+        assertEquals(
+                "n1 has been silent for 25 s", find(cluster).rows().getFirst().text());
+    }
+
+    @Test
     void onlyEightOfManyFindingsAreRows() {
         Attention.Findings findings = find(new ClusterBuilder()
                 .losses(IntStream.range(10, 30)
