@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,10 +17,13 @@ final class ConsoleBench {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final String BASELINE = "48 nodes, 200 programs";
 
+    private static final String FIRST_MAP = "first-map";
+    private static final int STARTS = 5;
+
     private record Figure(String key, String name, String unit, Goal goal) {}
 
     private static final List<Figure> FIGURES = List.of(
-            new Figure("first-map", "time until the first map", "ms", Goal.atMost(2_000)),
+            new Figure(FIRST_MAP, "from the empty window to the first map", "ms", Goal.atMost(2_000)),
             new Figure("map-update", "update of the overview, on the JavaFX thread", "ms", Goal.atMost(16)),
             new Figure("map-frames", "scrolling the map during updates", "frames/s", Goal.atLeast(50)),
             new Figure("table-update", "update of the table, on the JavaFX thread", "ms", Goal.atMost(16)),
@@ -29,8 +33,20 @@ final class ConsoleBench {
     private ConsoleBench() {}
 
     static List<Measurement> measure() throws IOException {
-        Map<String, Samples> large = probe(1_000, 20_000);
-        Map<String, Samples> small = probe(48, 200);
+        Map<String, Samples> small = new HashMap<>(probe(48, 200, "all"));
+        Map<String, Samples> large = new HashMap<>(probe(1_000, 20_000, "all"));
+        // A console has only one first map, so each sample needs a new process.
+        double[] smallStarts = new double[STARTS];
+        double[] largeStarts = new double[STARTS];
+        for (int i = 0; i < STARTS; i++) {
+            smallStarts[i] = Objects.requireNonNull(probe(48, 200, FIRST_MAP).get(FIRST_MAP))
+                    .median();
+            largeStarts[i] = Objects.requireNonNull(
+                            probe(1_000, 20_000, FIRST_MAP).get(FIRST_MAP))
+                    .median();
+        }
+        small.put(FIRST_MAP, new Samples(smallStarts));
+        large.put(FIRST_MAP, new Samples(largeStarts));
         List<Measurement> rows = new ArrayList<>();
         for (Figure figure : FIGURES) {
             rows.add(Measurement.withoutBaseline(
@@ -48,7 +64,7 @@ final class ConsoleBench {
     }
 
     /** Runs a console with the options of the product and software rendering, on a display of its own. */
-    private static Map<String, Samples> probe(int nodes, int programs) throws IOException {
+    private static Map<String, Samples> probe(int nodes, int programs, String figures) throws IOException {
         String repository = System.getProperty("fulcrum.test.repository", ".");
         Process display = new ProcessBuilder(
                         "Xvfb", "-displayfd", "1", "-screen", "0", "1600x1000x24", "-nolisten", "tcp")
@@ -63,7 +79,8 @@ final class ConsoleBench {
                     repository + "/app/target/fulcrum-console.jar:" + repository + "/app/target/lib/*",
                     "org.fulcrum.app.gallery.ConsoleProbe",
                     Integer.toString(nodes),
-                    Integer.toString(programs));
+                    Integer.toString(programs),
+                    figures);
             console.environment().put("DISPLAY", ":" + display.inputReader().readLine());
             return Lab.awaitResult(console.start(), TIMEOUT)
                     .requireSuccess()

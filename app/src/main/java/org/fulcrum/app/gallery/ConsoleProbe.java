@@ -28,7 +28,8 @@ import org.fulcrum.views.kit.Theme;
 
 /**
  * Measures the console's window with generated snapshots, for {@code ./fulcrum bench console}. The arguments are the
- * numbers of nodes and programs. Prints one line per figure: its name, and its samples.
+ * numbers of nodes and programs, and {@code all} or {@code first-map}. Prints one line per figure: its name, and its
+ * samples.
  */
 public final class ConsoleProbe {
     private static final int WIDTH = 1600;
@@ -56,13 +57,16 @@ public final class ConsoleProbe {
                 new ConsoleProbe(new GeneratedCluster(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1])));
         Platform.startup(() -> {});
         try {
-            probe.measure();
+            ConsoleContent console = probe.measureFirstMap();
+            if (arguments[2].equals("all")) {
+                probe.measureUpdates(console);
+            }
         } finally {
             Shutdown.exit();
         }
     }
 
-    private void measure() {
+    private ConsoleContent measureFirstMap() {
         Stage stage = onFxThread(() -> {
             Stage empty = new Stage();
             empty.setScene(new Scene(new StackPane(), WIDTH, HEIGHT));
@@ -81,6 +85,10 @@ public final class ConsoleProbe {
         // The frames lay out the map, fill it, and wait until it is drawn.
         awaitFrames(3);
         print("first-map", DoubleStream.of((System.nanoTime() - start) / NANOS_PER_MILLI));
+        return console;
+    }
+
+    private void measureUpdates(ConsoleContent console) {
         measure("map", console, ".map-view .scroll-pane");
         showPrograms(console);
         measure("table", console, "#process-table .virtual-flow");

@@ -1,9 +1,12 @@
 package org.fulcrum.views.overview;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import org.fulcrum.runtime.api.ClusterSample;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.Freshness;
@@ -46,8 +49,11 @@ final class Figures {
         long used = memory
                 - nodes.stream().mapToLong(NodeSnapshot::memoryAvailableBytes).sum();
         int lost = cluster.lostPrograms().size();
-        int moves = lastHour.stream().mapToInt(ClusterSample::moves).sum();
-        int failed = lastHour.stream().mapToInt(ClusterSample::failedMoves).sum();
+        List<MoveResult> recent =
+                lastHour.isEmpty() ? List.of() : resultsSince(lastHour.getLast().time(), cluster.snapshot());
+        int moves = lastHour.stream().mapToInt(ClusterSample::moves).sum() + recent.size();
+        long failed = lastHour.stream().mapToInt(ClusterSample::failedMoves).sum()
+                + recent.stream().filter(result -> !result.succeeded()).count();
         return List.of(
                 new Figure(
                         "nodes",
@@ -82,9 +88,17 @@ final class Figures {
                         "moves",
                         "Moves, last hour",
                         lastHour.isEmpty() ? Formats.UNKNOWN : Formats.count(moves),
-                        lastHour.isEmpty() ? "" : Formats.count(failed) + " failed",
+                        failed == 0 ? "" : Formats.count(failed) + " failed",
                         false,
                         ClusterSample::moves));
+    }
+
+    /** Returns the results of the moves that no sample can have counted yet. */
+    private static List<MoveResult> resultsSince(Instant time, ClusterSnapshot snapshot) {
+        return snapshot.activities().stream()
+                .filter(move -> snapshot.takenAt().minusMillis(move.ageMillis()).isAfter(time))
+                .flatMap(move -> move.result().stream())
+                .toList();
     }
 
     private static String number(double value) {

@@ -3,7 +3,11 @@ package org.fulcrum.views.overview;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSample;
+import org.fulcrum.runtime.api.MovePhase;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
@@ -24,13 +28,28 @@ class FiguresTest {
                 .sites(Samples.localSite("a"), Samples.site("b", true, 0, 0))
                 .processes(Samples.process("n1", 7, "n1"), Samples.process("n1", 8, "n2"), lost)
                 .losses(Samples.death("n3", lost))
+                .activities(movedAgo(4_000), movedAgo(6_000))
                 .build());
-        ClusterSample sample = new ClusterSample(Samples.TAKEN_AT, 3, 12, 1, 1, 1, 3, 4, 1);
+        ClusterSample sample = new ClusterSample(Samples.TAKEN_AT.minusSeconds(5), 3, 12, 1, 1, 1, 3, 4, 1);
         assertEquals(
-                List.of("2 of 3, 1 dead", "3.5 of 12", "2 1 lost, 1 away", "8 2 failed"),
+                List.of("2 of 3, 1 dead", "3.5 of 12", "2 1 lost, 1 away", "9 2 failed"),
                 Figures.of(cluster, List.of(sample, sample)).stream()
                         .filter(figure -> !figure.id().equals("memory"))
                         .map(figure -> figure.value() + " " + figure.detail())
                         .toList());
+    }
+
+    private static Activity movedAgo(long millis) {
+        return new Activity(
+                millis,
+                new ProcessKey("n1", 8),
+                "n1",
+                "n2",
+                MovePhase.DONE,
+                0,
+                0,
+                millis,
+                Optional.of(Samples.moved("n1", "n2")),
+                "");
     }
 }
