@@ -222,7 +222,8 @@ public final class Node implements AutoCloseable {
                     membership.clusterState(),
                     nodeDrain,
                     new DrainPreview(inputs, engine, moves),
-                    new JobAdmission(config.name(), jobRules, opened.jobTickets()));
+                    new JobAdmission(config.name(), jobRules, opened.jobTickets()),
+                    membership::refreshOwnReport);
             NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation);
             engine.onEndedMove(archive::moveEnded);
             RequestServer requestServer = requests.answerWith(

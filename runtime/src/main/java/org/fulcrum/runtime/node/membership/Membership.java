@@ -142,6 +142,13 @@ public final class Membership implements AutoCloseable {
         }
     }
 
+    /** Updates what this member knows about itself, without waiting for the next heartbeat. */
+    public void refreshOwnReport() {
+        if (heartbeat.isDone()) {
+            heartbeat.join().refreshOwnReport();
+        }
+    }
+
     /**
      * Updates the data for snapshots: the report of this member itself, and the lists of members that have not sent
      * theirs recently.

@@ -54,6 +54,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     private final NodeDrain nodeDrain;
     private final DrainPreview drainPreview;
     private final JobAdmission jobAdmission;
+    private final Runnable refreshOwnReport;
     private final ManualMoves manualMoves = new ManualMoves();
 
     public HomeNodeRequests(
@@ -62,7 +63,9 @@ public final class HomeNodeRequests implements PeerRequestHandler {
             ClusterState clusterState,
             NodeDrain nodeDrain,
             DrainPreview drainPreview,
-            JobAdmission jobAdmission) {
+            JobAdmission jobAdmission,
+            Runnable refreshOwnReport) {
+        this.refreshOwnReport = refreshOwnReport;
         this.jobAdmission = jobAdmission;
         this.inputs = inputs;
         this.nodeDrain = nodeDrain;
@@ -123,7 +126,10 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     public NodeAvailability changeAvailability(NodeAvailability.Order order, String reason, Caller caller)
             throws OperatorException {
         caller.require(Action.of(order));
-        return nodeDrain.changeAvailability(order, reason, caller.toString());
+        NodeAvailability changed = nodeDrain.changeAvailability(order, reason, caller.toString());
+        // Placement reads the node's own report. The next heartbeat may come after the caller's next command.
+        refreshOwnReport.run();
+        return changed;
     }
 
     @Override

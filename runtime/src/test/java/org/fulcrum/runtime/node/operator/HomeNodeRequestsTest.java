@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -52,6 +53,7 @@ class HomeNodeRequestsTest {
 
     private final ClusterState clusterState = new ClusterState("n1", "a", Policies::defaultPolicy, removed -> {});
     private final ScriptedEngine engine = new ScriptedEngine("n1", OWNER.uid(), new AllWelcome());
+    private final List<NodeAvailability.State> reportedStates = new ArrayList<>();
     private final HomeNodeRequests requests;
 
     HomeNodeRequestsTest(@TempDir Path directory) {
@@ -84,7 +86,8 @@ class HomeNodeRequestsTest {
                 clusterState,
                 nodeDrain,
                 new DrainPreview(inputs, engine, unusedMoves),
-                new JobAdmission("n1", () -> JobRules.DEFAULT, owner -> new JobTicket("127.0.0.1", 7801, "")));
+                new JobAdmission("n1", () -> JobRules.DEFAULT, owner -> new JobTicket("127.0.0.1", 7801, "")),
+                () -> reportedStates.add(nodeDrain.availability().state()));
         engine.homes.add(ScriptedEngine.process("n1", 100, OWNER.uid(), "n1", Optional.empty()));
         engine.movesMayEnd.complete(null);
     }
@@ -102,6 +105,12 @@ class HomeNodeRequestsTest {
         } else {
             clusterState.receiveNews(report);
         }
+    }
+
+    @Test
+    void ownReportShowsACordonBeforeTheOrderIsAnswered() throws Exception {
+        requests.changeAvailability(NodeAvailability.Order.CORDON, "", ROOT);
+        assertEquals(List.of(NodeAvailability.State.CORDONED), reportedStates);
     }
 
     @Test
