@@ -8,7 +8,6 @@ import javafx.scene.control.ContextMenu;
 import javafx.scene.control.CustomMenuItem;
 import javafx.scene.control.Label;
 import javafx.scene.control.MenuItem;
-import javafx.scene.control.Tooltip;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Controls;
@@ -35,7 +34,7 @@ final class NoticeBell extends Button implements Notice.Board {
         this.clock = clock;
         setId("notices");
         getStyleClass().addAll("flat", "notice-bell");
-        setTooltip(new Tooltip("Latest notices"));
+        setTooltip(Controls.tooltip("Latest notices"));
         MenuItem none = new MenuItem("No notices yet");
         none.setDisable(true);
         menu.getItems().add(none);

@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 import javafx.scene.Node;
 import javafx.scene.control.ContentDisplay;
 import javafx.scene.control.ToggleButton;
-import javafx.scene.control.Tooltip;
 import javafx.scene.layout.BorderPane;
 import org.controlsfx.control.SegmentedButton;
+import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Screen;
 import org.fulcrum.views.kit.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ final class ScreenChoice extends SegmentedButton {
         };
         ToggleButton button = new ToggleButton(name.title, new FontIcon(name.icon));
         button.setId("screen-" + name.word());
-        button.setTooltip(new Tooltip(name.title + " (Ctrl+" + name.key.getChar() + ")"));
+        button.setTooltip(Controls.tooltip(name.title + " (Ctrl+" + name.key.getChar() + ")"));
         button.selectedProperty().subscribe(selected -> {
             if (selected) {
                 container.setCenter(view.get());

@@ -3,7 +3,6 @@ package org.fulcrum.app;
 import java.util.List;
 import javafx.geometry.Pos;
 import javafx.scene.control.Label;
-import javafx.scene.control.Tooltip;
 import javafx.scene.layout.HBox;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.kit.AgeLabel;
@@ -33,7 +32,7 @@ final class StatusLine extends HBox {
 
     void connection(String text) {
         connection.setText(text);
-        connection.setTooltip(new Tooltip(text));
+        connection.setTooltip(Controls.tooltip(text));
     }
 
     void show(SnapshotIndex cluster) {

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import javafx.geometry.Bounds;
 import javafx.scene.Node;
+import javafx.scene.control.Label;
 import javafx.scene.control.Slider;
+import javafx.scene.control.Tooltip;
 import javafx.scene.input.KeyCode;
 import javafx.scene.input.MouseButton;
 import javafx.scene.text.Text;
@@ -90,6 +92,25 @@ class OverviewWindowTest {
         saveScreenshot(robot, windows.scene(), "history");
         robot.clickOn("#history-now");
         until(() -> hasPseudoClass(robot, "#card-node3", "dead"));
+    }
+
+    @Test
+    void aLongTooltipWraps(FxRobot robot) throws TimeoutException {
+        Label connection = robot.lookup("#status-connection").queryAs(Label.class);
+        Tooltip tooltip = connection.getTooltip();
+        robot.interact(() -> tooltip.show(connection, 100, 100));
+        until(() -> tooltip.getHeight() > 100 && tooltip.getWidth() < 600);
+        robot.interact(tooltip::hide);
+    }
+
+    @Test
+    void theZoomButtonsChangeBetweenCardsAndTiles(FxRobot robot) throws TimeoutException, IOException {
+        robot.clickOn("#zoom-out");
+        until(() -> robot.lookup(".node-card").tryQuery().isEmpty()
+                && robot.lookup(".tile-grid").tryQuery().isPresent());
+        saveScreenshot(robot, windows.scene(), "large-tiles");
+        robot.clickOn("#zoom-in");
+        until(() -> robot.lookup(".node-card").queryAll().size() == 12);
     }
 
     @Test

@@ -78,6 +78,10 @@ class DetachTest {
                 console.press("#site-attach");
                 console.read("#lane-b .site-badge", "attached");
                 until("n2 knows that b is attached", () -> attached(lab, "n2"));
+                until(
+                        "the events name the person",
+                        () -> events(lab, "site").matches("(?s).*root@console-.*detach b.*root@console-.*attach b.*"));
+                assertEquals(1, events(lab, "death").lines().count(), "the nodes of a detached site are not dead");
                 until("n1 accepts guests of b again", () -> tryMove(lab, pid(lab, "n3"), "n1"));
                 console.see("#card-n1 " + chipOfB);
                 programOfB.awaitMore(3);
@@ -86,6 +90,11 @@ class DetachTest {
             programOfA.assertOutputCorrect();
             programOfB.assertOutputCorrect();
         }
+    }
+
+    /** Returns the events of one kind as CSV, with a header. */
+    private static String events(Lab lab, String kind) {
+        return lab.fulcrum("n2", "events", "--kind", kind, "--csv").requireSuccess();
     }
 
     /** Saves a picture in the light theme and one in the dark theme. */

@@ -99,7 +99,7 @@ public final class ActivityView extends VBox {
         private final Label route = column(140, "figure");
         private final ProgressBar progress = new ProgressBar();
         private final Label detail = column(200, "figure");
-        private final Tooltip tooltip = new Tooltip();
+        private final Tooltip tooltip = Controls.tooltip("");
         private final Label age = column(90, "caption");
         private final HBox box = new HBox(14, icon, process, route, progress, detail, age);
 

@@ -93,12 +93,10 @@ final class ProgramTable extends TableView<ProgramRow> {
      */
     private static final class StateCell extends TableCell<ProgramRow, ProgramRow> {
         private final FontIcon icon = new FontIcon(Feather.ALERT_TRIANGLE);
-        private final Tooltip tooltip = new Tooltip();
+        private final Tooltip tooltip = Controls.tooltip("");
 
         StateCell() {
             icon.getStyleClass().add("stays-icon");
-            tooltip.setWrapText(true);
-            tooltip.setMaxWidth(480);
         }
 
         @Override

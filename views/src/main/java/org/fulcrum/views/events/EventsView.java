@@ -12,7 +12,6 @@ import javafx.geometry.Pos;
 import javafx.scene.control.Button;
 import javafx.scene.control.ComboBox;
 import javafx.scene.control.Label;
-import javafx.scene.control.Tooltip;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
@@ -137,7 +136,7 @@ public final class EventsView extends VBox implements Screen {
         for (EventExporter.Format format : EventExporter.Format.values()) {
             Button button = new Button(format + "…", new FontIcon(Feather.DOWNLOAD));
             button.setId("event-export-" + format.extension());
-            button.setTooltip(new Tooltip("Export the shown events as " + format));
+            button.setTooltip(Controls.tooltip("Export the shown events as " + format));
             button.setMinWidth(USE_PREF_SIZE);
             button.setOnAction(event -> export(format));
             exports.getChildren().add(button);

@@ -17,7 +17,7 @@ public final class AvailabilityBadge extends Label {
     private static final PseudoClass DRAINED = PseudoClass.getPseudoClass("drained");
 
     private final FontIcon icon = new FontIcon(Feather.LOCK);
-    private final Tooltip tooltip = new Tooltip();
+    private final Tooltip tooltip = Controls.tooltip("");
 
     /** Creates a hidden badge. */
     public AvailabilityBadge() {

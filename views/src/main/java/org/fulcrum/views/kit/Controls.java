@@ -15,7 +15,17 @@ import org.kordamp.ikonli.javafx.FontIcon;
 
 /** Creates and prepares simple controls. */
 public final class Controls {
+    private static final double TOOLTIP_WIDTH = 520;
+
     private Controls() {}
+
+    /** Returns a tooltip that wraps long lines. A stylesheet cannot limit the width of a tooltip. */
+    public static Tooltip tooltip(String text) {
+        Tooltip tooltip = new Tooltip(text);
+        tooltip.setWrapText(true);
+        tooltip.setMaxWidth(TOOLTIP_WIDTH);
+        return tooltip;
+    }
 
     /** Returns an empty label with a style class. */
     public static Label label(String styleClass) {
@@ -33,7 +43,7 @@ public final class Controls {
     public static Button iconButton(String id, FontIcon icon, String description) {
         Button button = new Button(null, icon);
         button.setId(id);
-        button.setTooltip(new Tooltip(description));
+        button.setTooltip(tooltip(description));
         button.setAccessibleText(description);
         button.getStyleClass().addAll("button-icon", "flat");
         return button;

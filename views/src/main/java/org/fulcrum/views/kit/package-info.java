@@ -7,8 +7,9 @@
  * delivers one at a time. All other classes must be used on the JavaFX thread.
  *
  * <p>Style classes and pseudo-classes define the appearance of controls; inline styles are never used.
- * {@code fulcrum.css} defines the shapes, {@code light.css} and {@code dark.css} define the colours. {@code bridge.css}
- * defines the colours of JavaFX's Modena theme that ControlsFX needs and AtlantaFX does not define.
+ * {@code fulcrum.css}, {@code overview.css} and {@code screens.css} define the shapes, {@code light.css} and
+ * {@code dark.css} define the colours. {@code bridge.css} defines the colours of JavaFX's Modena theme that ControlsFX
+ * needs and AtlantaFX does not define.
  */
 @NullMarked
 package org.fulcrum.views.kit;

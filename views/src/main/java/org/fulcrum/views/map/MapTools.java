@@ -4,7 +4,6 @@ import java.util.function.Consumer;
 import javafx.geometry.Pos;
 import javafx.scene.control.Button;
 import javafx.scene.control.CheckBox;
-import javafx.scene.control.Tooltip;
 import javafx.scene.layout.HBox;
 import org.fulcrum.views.kit.Controls;
 import org.kordamp.ikonli.feather.Feather;
@@ -26,7 +25,7 @@ final class MapTools extends HBox {
         setAlignment(Pos.CENTER_RIGHT);
         setMinWidth(USE_PREF_SIZE);
         byTrouble.setId("sort-by-trouble");
-        byTrouble.setTooltip(new Tooltip("Sort the tiles by trouble instead of by name"));
+        byTrouble.setTooltip(Controls.tooltip("Sort the tiles by trouble instead of by name"));
         byTrouble.setOnAction(event -> model.sortByTrouble(byTrouble.isSelected()));
         Controls.collapseWhenHidden(byTrouble);
         zoomOut.setOnAction(event -> onZoom.accept(model.zoom().farther()));

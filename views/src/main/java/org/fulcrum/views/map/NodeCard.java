@@ -63,7 +63,7 @@ public final class NodeCard extends VBox implements NodeControl {
     private final AgeLabel age = new AgeLabel();
     private final AvailabilityBadge availability = new AvailabilityBadge();
     private final Label deadBadge = Controls.label("dead-badge", "dead");
-    private final Tooltip details = new Tooltip();
+    private final Tooltip details = Controls.tooltip("");
     private final Label processors = Controls.label("caption");
     private final Label guests = Controls.label("caption");
     private final LoadBar demand = LoadBar.forLoad();

@@ -51,7 +51,7 @@ public final class ProcessChip extends StackPane {
     private final Label cpu = new Label();
     private final Label progressText = new Label();
     private final ProgressBar progress = new ProgressBar(0);
-    private final Tooltip tooltip = new Tooltip();
+    private final Tooltip tooltip = Controls.tooltip("");
     private @Nullable ProcessSnapshot shown;
 
     ProcessChip(ProcessKey key, HomePalette palette) {

@@ -11,6 +11,7 @@ import javafx.scene.shape.Circle;
 import javafx.scene.shape.Line;
 import javafx.scene.shape.Polygon;
 import javafx.scene.shape.Polyline;
+import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.RowMark;
 
 /** Draws the curves of one figure, the node's capacity, and events as marks above the curves. */
@@ -31,7 +32,7 @@ final class HourPlot extends Region {
     record EventMark(double position, RowMark tone, String text) {}
 
     private final Group drawing = new Group();
-    private final Tooltip tooltip = new Tooltip();
+    private final Tooltip tooltip = Controls.tooltip("");
     private ChartSeries series = new ChartSeries(List.of());
     private List<EventMark> marks = List.of();
     private double top = 1;

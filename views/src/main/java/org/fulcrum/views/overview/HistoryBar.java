@@ -37,7 +37,7 @@ final class HistoryBar extends HBox {
         time.setMinWidth(TIME_WIDTH);
         time.setPrefWidth(TIME_WIDTH);
         time.setMaxWidth(Double.MAX_VALUE);
-        Tooltip fullText = new Tooltip();
+        Tooltip fullText = Controls.tooltip("");
         fullText.textProperty().bind(time.textProperty());
         time.setTooltip(fullText);
         Button now = new Button("Back to now");

@@ -9,13 +9,13 @@ import javafx.scene.control.CheckBox;
 import javafx.scene.control.Control;
 import javafx.scene.control.MenuButton;
 import javafx.scene.control.MenuItem;
-import javafx.scene.control.Tooltip;
 import javafx.scene.input.KeyEvent;
 import javafx.scene.layout.HBox;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.ProgramCommands;
 import org.fulcrum.views.kit.ProgramEntry;
 import org.fulcrum.views.kit.SteadyTable;
@@ -58,7 +58,7 @@ final class ActionBar extends HBox {
 
     private void add(Control control, String id, String help) {
         control.setId(id);
-        control.setTooltip(new Tooltip(help));
+        control.setTooltip(Controls.tooltip(help));
         control.setMinWidth(USE_PREF_SIZE);
         getChildren().add(control);
     }
