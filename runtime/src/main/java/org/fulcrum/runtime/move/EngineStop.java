@@ -78,12 +78,31 @@ final class EngineStop {
         }
         continuedProcesses.incrementAndGet();
         Signals.send(process.pid(), Signals.SIGCONT);
-        return bringHome.apply(process.pid()).whenComplete((result, failed) -> {
-            if (process.exists()) {
-                Signals.send(process.pid(), Signals.SIGSTOP);
-            }
+        return bringHome
+                .apply(process.pid())
+                .whenComplete((result, failed) -> Thread.startVirtualThread(() -> stopAgain(process)));
+    }
+
+    /**
+     * The order may have been refused because another move had just begun. That move puts the caught SIGCONT back,
+     * which would cancel an earlier SIGSTOP.
+     */
+    private void stopAgain(ManagedProcess process) {
+        try {
+            await(() -> process.state() != State.RETURNING || process.away() == null, RETRY_TIMEOUT);
+            await(() -> isStoppedAfterSignal(process), RETRY_INTERVAL);
+        } finally {
             continuedProcesses.decrementAndGet();
-        });
+        }
+    }
+
+    /** Returns true if a process is stopped or gone. Otherwise sends SIGSTOP, whose effect the next call sees. */
+    private static boolean isStoppedAfterSignal(ManagedProcess process) {
+        if (!process.exists() || ProcFs.state(process.pid()).equals(Optional.of('T'))) {
+            return true;
+        }
+        Signals.send(process.pid(), Signals.SIGSTOP);
+        return false;
     }
 
     /** Returns when the runtime may end. Never cuts a move short, because a large program can take many minutes. */
