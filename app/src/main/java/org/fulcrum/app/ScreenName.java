@@ -13,7 +13,7 @@ public enum ScreenName {
     PROGRAMS("Programs", Feather.LIST, KeyCode.DIGIT2),
     /** Recommended moves. */
     DECISIONS("Decisions", Feather.COMPASS, KeyCode.DIGIT3),
-    /** What nodes may do automatically. */
+    /** The policy of automatic moves. */
     POLICY("Policy", Feather.SLIDERS, KeyCode.DIGIT4),
     /** One node and its last hour. */
     NODE("Node", Feather.SERVER, KeyCode.DIGIT5),

@@ -3,7 +3,7 @@ package org.fulcrum.app;
 import java.util.function.IntConsumer;
 
 /**
- * What the keys and buttons of a window ask of the whole console.
+ * Commands of a window that concern the whole console.
  *
  * @param toggleTheme switches between the light and the dark theme
  * @param changeTextSize makes all text larger by some steps, or smaller for a negative number; 0 restores the size of

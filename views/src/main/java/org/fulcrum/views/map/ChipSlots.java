@@ -25,7 +25,7 @@ final class ChipSlots {
     /** Time without a change after which gaps are closed, in milliseconds. */
     static final long QUIET_MILLIS = 5_000;
 
-    /** What an update may change. */
+    /** The changes that an update may make. */
     enum Freedom {
         /** Nothing: a drag is in progress. */
         FROZEN,

@@ -6,7 +6,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.kit.NodeCommands;
 
 /**
- * What the map can ask of the rest of the console.
+ * Commands that the map sends to the rest of the console.
  *
  * @param nodes commands in the menu of a node
  * @param sites commands in the menu of a site

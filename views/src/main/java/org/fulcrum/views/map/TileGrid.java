@@ -25,7 +25,7 @@ final class TileGrid extends NodeGrid implements NodeControl {
     private static final double LARGE_HEIGHT = 64;
     private static final int MAX_NAME_CHARACTERS = 16;
 
-    /** What the map does with the tiles that the user chooses. */
+    /** The actions of the map for tiles that the user chooses. */
     interface Choice {
         /** Returns the name of the selected node; empty if there is none. */
         String selected();

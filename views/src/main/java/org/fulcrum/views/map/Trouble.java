@@ -6,7 +6,7 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.kit.Freshness;
 import org.fulcrum.views.kit.LoadBar;
 
-/** What is wrong with a node, the worst kind first. Tiles are sorted in this order. */
+/** The kinds of trouble of a node, the worst first. Tiles are sorted in this order. */
 public enum Trouble {
     /** The node has died. */
     DEAD,

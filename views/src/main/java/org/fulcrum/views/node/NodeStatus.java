@@ -15,7 +15,7 @@ import org.fulcrum.views.kit.ProgramEntry;
 import org.fulcrum.views.kit.SnapshotIndex;
 
 /**
- * What a snapshot shows about one node.
+ * The state of one node in a snapshot.
  *
  * @param cluster the snapshot
  * @param name name of the node, which may be dead or absent

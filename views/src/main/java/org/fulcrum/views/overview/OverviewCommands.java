@@ -3,7 +3,7 @@ package org.fulcrum.views.overview;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
 
-/** What the buttons of the overview ask of the rest of the console. */
+/** Commands that the buttons of the overview send to the rest of the console. */
 public interface OverviewCommands {
 
     /** Opens the screen of a node. */
