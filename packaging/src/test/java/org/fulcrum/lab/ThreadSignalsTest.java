@@ -33,6 +33,16 @@ class ThreadSignalsTest {
     }
 
     @Test
+    void signalEndsAWaitWithAMaskThatBeginsAtTheSameMoment() throws IOException, InterruptedException {
+        Process program =
+                lab.startCommand("n1", "fulcrum", "run", "--", Programs.compile(LabNode.of(lab, "n1"), "masked"));
+        lab.fulcrum("n1", "migrate", program.inputReader().readLine(), "n2").requireSuccess();
+        program.getOutputStream().close();
+        assertEquals("40 waits ended with the signal", program.inputReader().readLine());
+        assertEquals(0, program.waitFor());
+    }
+
+    @Test
     void programContinuesAfterItsFirstThreadHasEnded() throws IOException, InterruptedException {
         String script = """
                 import ctypes, os, sys, threading

@@ -107,6 +107,11 @@ final class SignalDelivery {
         // While the body is being stopped, all calls are cancelled anyway. The signal travels in the body's queue.
         if (!residency.isFrozen()) {
             receivers.forEach(this::interruptCall);
+            // A thread may have begun a wait with its own mask after the search for receivers, but before the signal
+            // was pending.
+            pendingCalls.all().stream()
+                    .filter(call -> !receivers.contains(call.hostTid()) && admitsPendingSignal(call))
+                    .forEach(call -> interruptCall(call.hostTid()));
         }
     }
 
