@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests mappings of files, such as libraries, that a program makes or keeps while it is away. */
 @ExtendWith(SharedLab.class)
@@ -220,6 +222,33 @@ class MappedFilesTest {
                             "maps['/tmp/unmapped'].close() or maps.update(zeros=mmap.mmap(-1, 16000, mmap.MAP_PRIVATE, 1))"));
             program.moveTo("n1");
             assertEquals("False", program.evaluate("any(maps['zeros'][:])"));
+        }
+    }
+
+    /** All nodes of a lab see the same /var/tmp, so the program would also notice a host that opens the file. */
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "."})
+    void movesCauseNoEventsForAWatchedFile(String watched) throws IOException {
+        Path directory = Files.createTempDirectory(Path.of("/var/tmp"), "fulcrum-watched");
+        Path file = Files.writeString(directory.resolve("data"), OLD);
+        try (Program program = new Program()) {
+            assertEquals("mapped", program.evaluate("map('" + file + "')"));
+            program.evaluate("maps.update(libc=__import__('ctypes').CDLL(None), select=__import__('select').select)");
+            String events = program.evaluate("maps['libc'].inotify_init()");
+            String watch = "maps['libc'].inotify_add_watch(%s, b'%s', 0x21)"
+                    .formatted(events, directory.resolve(watched)); // IN_ACCESS and IN_OPEN
+            assertEquals("1", program.evaluate(watch));
+            String hasEvents = "bool(maps['select']([" + events + "], [], [], 0)[0])";
+            for (String node : List.of("n2", "n3", "n1")) {
+                program.moveTo(node);
+                assertEquals("old text", program.evaluate("read('" + file + "')"));
+                assertEquals("False", program.evaluate(hasEvents), node);
+            }
+            assertEquals(OLD, Files.readString(file));
+            assertEquals("True", program.evaluate(hasEvents));
+        } finally {
+            Files.delete(file);
+            Files.delete(directory);
         }
     }
 

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.abi.Nr;
 
 /**
- * The special descriptors of a process that a move must know about: signalfd, io_uring and userfaultfd. One pass over
- * /proc/PID/fd finds them. The pass makes one system call per descriptor, and creates no Java object for an ordinary
- * descriptor, because a server may have many thousands.
+ * The special descriptors of a process that a move must know about: signalfd, inotify, io_uring and userfaultfd. One
+ * pass over /proc/PID/fd finds them. The pass makes one system call per descriptor, and creates no Java object for an
+ * ordinary descriptor, because a server may have many thousands.
  *
  * @param special the kind of each special descriptor, by descriptor number
  * @param signalMasks the signals that each signalfd reads, by descriptor number
@@ -34,18 +34,20 @@ public record DescriptorTable(Map<Integer, Kind> special, Map<Integer, Long> sig
     private static final int LINK_BYTES = 32;
 
     /** Start of the link target of a descriptor without a file. The link target of a file starts with a slash. */
-    private static final String ANONYMOUS = "anon_inode:[";
+    private static final String ANONYMOUS = "anon_inode:";
 
     private static final long ANONYMOUS_WORD = word(ANONYMOUS);
 
     /** Kind of a special descriptor. */
     public enum Kind {
         /** Reads signals (signalfd(2)). */
-        SIGNALFD("signalfd"),
+        SIGNALFD("[signalfd]"),
+        /** Reports events of files (inotify(7)). */
+        INOTIFY("inotify\0"),
         /** A ring of io_uring(7). */
-        IO_URING("io_uring"),
+        IO_URING("[io_uring]"),
         /** Handles page faults (userfaultfd(2)). */
-        USERFAULTFD("userfaultfd");
+        USERFAULTFD("[userfaultfd]");
 
         /**
          * The first eight bytes of the kind's name in a link target. These bytes are different for each kind in the
@@ -125,8 +127,10 @@ public record DescriptorTable(Map<Integer, Kind> special, Map<Integer, Long> sig
             for (long at = 0; at < bytes; at += entries.getShort(at + ENTRY_LENGTH)) {
                 long name = at + ENTRY_NAME;
                 if (entries.getByte(name) != '.') {
-                    long length = Kernel.call(Nr.READLINKAT, directory, entries.at(name), link.address(), LINK_BYTES);
+                    long length =
+                            Kernel.call(Nr.READLINKAT, directory, entries.at(name), link.address(), LINK_BYTES - 1);
                     if (length > ANONYMOUS.length() && link.getLong(0) == ANONYMOUS_WORD) {
+                        link.clear(length, 1); // the kernel does not end the target with a null byte
                         add(special, number(entries, name), link.getLong(ANONYMOUS.length()));
                     }
                 }

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class FileHashes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileHashes.class);
-    private static final long MAX_READ_BYTES = 64L << 20;
+
+    /** Size of the largest file that is hashed, in bytes. */
+    static final long MAX_READ_BYTES = 64L << 20;
+
     private static final int MAX_WAITING_FILES = 4096;
     private static final int HASH_DIGITS = 64;
 

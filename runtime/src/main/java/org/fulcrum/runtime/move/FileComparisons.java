@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.linux.FileHashes;
+import org.fulcrum.runtime.linux.FileWatches;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
@@ -53,15 +54,17 @@ final class FileComparisons {
      */
     long missingBytes(ManagedProcess process, String node, boolean awaitHashes) {
         List<Vma> mappings;
+        List<Vma> comparable;
         try {
             mappings = ProcFs.mappings(process.pid());
+            comparable = FileWatches.of(process.pid()).comparable(mappings);
         } catch (IOException ended) {
             return 0;
         }
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         Set<String> same = new HashSet<>();
         SiteUser user = new SiteUser(site, process.uid(), process.gid());
-        while (compare(node, user, MissingFiles.identities(mappings, hashes), same, deadline)
+        while (compare(node, user, MissingFiles.identities(comparable, hashes), same, deadline)
                 && awaitHashes
                 && deadline - System.nanoTime() > RETRY_NANOS) {
             LockSupport.parkNanos(RETRY_NANOS);

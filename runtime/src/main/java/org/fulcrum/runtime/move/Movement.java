@@ -6,6 +6,7 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.linux.Clocks;
+import org.fulcrum.runtime.linux.FileWatches;
 import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.platform.FileIdentity;
@@ -109,7 +110,8 @@ final class Movement {
 
     private List<FileIdentity> fileIdentities() throws MoveFailed {
         try {
-            return MissingFiles.identities(ProcFs.mappings(process.pid()), context.hashes());
+            return MissingFiles.identities(
+                    FileWatches.of(process.pid()).comparable(ProcFs.mappings(process.pid())), context.hashes());
         } catch (IOException e) {
             throw new MoveFailed("ended", "process " + process.pid() + " has ended", true);
         }

@@ -185,7 +185,7 @@ final class Preflight {
             switch (kind) {
                 case IO_URING -> reasons.add(Finding.IO_URING.blocker("descriptor " + fd + " is an io_uring"));
                 case USERFAULTFD -> reasons.add(Finding.USERFAULTFD.blocker("descriptor " + fd + " is a userfaultfd"));
-                case SIGNALFD -> {}
+                case SIGNALFD, INOTIFY -> {}
             }
         });
         return reasons;
