@@ -7,7 +7,7 @@ ALL_CFLAGS = $(CFLAGS) $(WARN) -pthread -DFULCRUM_VERSION='"$(VERSION)"'
 
 PROGRAMS := fulcrum-run fulcrum-mpirun fulcrum-vessel fulcrum-idler
 
-all: $(PROGRAMS:%=$(OUT)/%) $(OUT)/fulcrum-job $(OUT)/parasite.bin
+all: $(PROGRAMS:%=$(OUT)/%) $(OUT)/fulcrum-job $(OUT)/parasite.bin $(OUT)/usage.bin
 
 $(OUT)/%: %.c Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
@@ -22,16 +22,17 @@ $(OUT)/fulcrum-run: ../job/remote_start.c ../job/streams.c $(JOB)
 $(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
 
-# The parasite is copied into other processes. It has no libc and no data. parasite.lds defines the addresses of its
-# functions.
-PARASITE_CFLAGS := -O2 -ffreestanding -fPIC -fno-stack-protector -fno-asynchronous-unwind-tables \
+# parasite.c and usage.c are copied into other processes. They have no libc and no data. Their linker scripts define the
+# addresses of their functions.
+COPIED_CFLAGS := -O2 -ffreestanding -fPIC -fno-stack-protector -fno-asynchronous-unwind-tables \
 	-fcf-protection=none -mgeneral-regs-only -fno-tree-loop-distribute-patterns
 
-$(OUT)/parasite.bin: parasite.c parasite.h parasite.lds Makefile | $(OUT)
-	$(CC) $(WARN) $(PARASITE_CFLAGS) -c -o $(OUT)/parasite.o $<
-	$(LD) -T parasite.lds -o $(OUT)/parasite.elf $(OUT)/parasite.o
-	objcopy -O binary -j .text $(OUT)/parasite.elf $@
-	rm -f $(OUT)/parasite.o $(OUT)/parasite.elf
+$(OUT)/parasite.bin: parasite.h
+$(OUT)/%.bin: %.c %.lds syscall.h Makefile | $(OUT)
+	$(CC) $(WARN) $(COPIED_CFLAGS) -c -o $(OUT)/$*.o $<
+	$(LD) -T $*.lds -o $(OUT)/$*.elf $(OUT)/$*.o
+	objcopy -O binary -j .text $(OUT)/$*.elf $@
+	rm -f $(OUT)/$*.o $(OUT)/$*.elf
 
 $(OUT):
 	mkdir -p $@

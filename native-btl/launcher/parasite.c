@@ -18,6 +18,7 @@
  * forever.
  */
 #include "parasite.h"
+#include "syscall.h"
 
 #define NR_close 3
 #define NR_poll 7
@@ -34,19 +35,6 @@
 #define MSG_NOSIGNAL 0x4000
 #define EINTR 4
 #define SIGKILL 9
-
-static inline long call6(long nr, long a, long b, long c, long d, long e, long f)
-{
-    long result;
-    register long r10 __asm__("r10") = d;
-    register long r8 __asm__("r8") = e;
-    register long r9 __asm__("r9") = f;
-    __asm__ volatile("syscall"
-                     : "=a"(result)
-                     : "a"(nr), "D"(a), "S"(b), "d"(c), "r"(r10), "r"(r8), "r"(r9)
-                     : "rcx", "r11", "memory");
-    return result;
-}
 
 static inline long execute(const struct parasite_call *c)
 {
@@ -267,7 +255,7 @@ __attribute__((naked, used, section(".entry.6trap"))) void trap_entry(void)
 /*
  * Finishes a transfer that a move has interrupted, for example a write. The thread repeats the call for the remaining
  * bytes. The program then gets the result of the whole transfer. The runtime copies this code into the program's own
- * memory, followed by the arguments of the call (linux/CutTransfers.java). The copy moves together with the program.
+ * memory, followed by the arguments of the call (linux/InterruptedTransfers.java). The copy moves together with the program.
  * The code changes only the registers that a system call changes.
  */
 __attribute__((naked, used, section(".entry.7rest"))) void rest_entry(void)

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -49,6 +50,7 @@ public final class Programs {
             "lasting",
             "keeps",
             "aliases",
+            "spends",
             "ticks");
 
     /** The JDK that runs this class. The default Java of a machine may be another version without a compiler. */
@@ -92,6 +94,7 @@ public final class Programs {
             new Program("keeps", "$UNTIL | $START ../keeps", Start.RUN),
             new Program("aliases", "$UNTIL | $START ../aliases", Start.RUN),
             new Program("ticks", "$UNTIL | $START ../ticks", Start.RUN),
+            new Program("spends", "$UNTIL | $START ../spends threads", Start.RUN),
             new Program("node", "$UNTIL | $START node ../events.js ../words.txt", Start.RUN),
             new Program("java", "$UNTIL | $START java -Xmx256m -XX:+UseG1GC -cp .. Churn ../words.txt", Start.RUN),
             new Program(
@@ -155,10 +158,11 @@ public final class Programs {
      * Compiles a C program and copies it to a node.
      *
      * @param name name of the program; the source file has the same name with {@code .c}
+     * @param flags additional flags for the compiler
      * @return path of the program on the node
      */
-    public static String compile(LabNode node, String name) throws IOException {
-        compile(name, Files.createDirectories(node.file(DIRECTORY)));
+    public static String compile(LabNode node, String name, String... flags) throws IOException {
+        compile(name, Files.createDirectories(node.file(DIRECTORY)), flags);
         return path(name);
     }
 
@@ -180,7 +184,7 @@ public final class Programs {
 
     private static void copy(String name, Path directory) throws IOException {
         try (InputStream in = Objects.requireNonNull(Programs.class.getResourceAsStream("programs/" + name), name)) {
-            Files.copy(in, directory.resolve(name));
+            Files.copy(in, directory.resolve(name), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 }

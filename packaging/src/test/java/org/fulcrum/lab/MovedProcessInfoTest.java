@@ -15,7 +15,10 @@ import org.fulcrum.runtime.move.FaultPoint;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests what a program can see of its own process after moves: processor time, timeouts, files in /proc/self, signals
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("lab")
 @Tag("runtime.guest")
 @Tag("runtime.linux")
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MovedProcessInfoTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -37,17 +41,19 @@ class MovedProcessInfoTest {
         home = LabNode.of(lab, "n1");
     }
 
-    @Test
-    void processorTimeIncludesTheTimeOnAllNodes() throws IOException {
-        Programs.compile(home, "spends");
-        ProgramRun run = new ProgramRun(lab, home, "spending", "$START ../spends", ProgramRun.Start.RUN);
+    /** The program uses 3 of its 4 s on n2, and reaches its limit on the last node. */
+    @ParameterizedTest
+    @CsvSource({"n3, -pie", "n1, -pie", "n1, -static"})
+    void processorTimeIncludesTheTimeOnAllNodes(String lastNode, String linking) throws IOException {
+        Programs.compile(home, "spends", linking);
+        String name = "spending-" + lastNode + linking;
+        ProgramRun run = new ProgramRun(lab, home, name, "$START ../spends limit", ProgramRun.Start.RUN);
         int pid = run.pid(TIMEOUT);
         for (int part = 1; part <= 2; part++) {
-            String directory = Programs.DIRECTORY + "/spending/";
+            String directory = Programs.DIRECTORY + "/" + name + "/";
             String usedFile = directory + "used-" + part;
             Waits.until(usedFile, TIMEOUT, () -> Files.exists(home.file(usedFile)));
-            JsonObject result = home.migrate(pid, part == 1 ? "n2" : "n3").getAsJsonObject("result");
-            assertEquals("moved", result.get("outcome").getAsString(), result::toString);
+            move(pid, part == 1 ? "n2" : lastNode);
             Files.createFile(home.file(directory + "moved-" + part));
         }
         String output = run.finish().output();
@@ -138,6 +144,94 @@ class MovedProcessInfoTest {
                         .strip());
         lab.exec("n1", "kill", Integer.toString(pid)).requireSuccess();
         assertTrue(program.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+    }
+
+    /** Only root may use a real-time policy. If the machine refuses it even to root, it must do so on every node. */
+    @Test
+    void rootSetsARealTimePolicyWhileAway() throws Exception {
+        String source = """
+                import os, sys
+                print(os.getpid(), flush=True)
+                sys.stdin.read()
+                try:
+                    os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(1))
+                except PermissionError:
+                    pass
+                print(os.sched_getscheduler(0))
+                """;
+        String unmoved = lab.exec("n1", "sh", "-c", "/usr/bin/python3 -c \"$0\" </dev/null | tail -n 1", source)
+                .requireSuccess()
+                .strip();
+        Process program = lab.startCommand("n1", "fulcrum", "run", "--", "/usr/bin/python3", "-c", source);
+        move(Integer.parseInt(program.inputReader().readLine()), "n2");
+        program.getOutputStream().close();
+        assertEquals(unmoved, program.inputReader().readLine());
+        assertEquals(0, program.waitFor());
+    }
+
+    @Test
+    void nicenessThatAnotherThreadSetsWhileAwayIsKept() throws Exception {
+        String source = """
+                import os, sys, threading, time
+                thread = threading.Thread(target=time.sleep, args=[600], daemon=True)
+                thread.start()
+                print(os.getpid(), flush=True)
+                sys.stdin.readline()
+                os.setpriority(os.PRIO_PROCESS, thread.native_id, 7)
+                print("set", flush=True)
+                sys.stdin.read()
+                print(os.getpriority(os.PRIO_PROCESS, thread.native_id))
+                """;
+        Process program = lab.startCommand("n1", "fulcrum", "run", "--", "/usr/bin/python3", "-c", source);
+        int pid = Integer.parseInt(program.inputReader().readLine());
+        move(pid, "n2");
+        assertEquals("set", ask(program, '\n'));
+        move(pid, "n1");
+        program.getOutputStream().close();
+        assertEquals("7", program.inputReader().readLine());
+        assertEquals(0, program.waitFor());
+    }
+
+    @Test
+    void protectionKeysAreKept() throws Exception {
+        Process program = lab.startCommand("n1", "fulcrum", "run", "--", Programs.compile(home, "keyed"));
+        int pid = Integer.parseInt(program.inputReader().readLine());
+        for (String node : List.of("n2", "n3", "n1", "n2", "n1")) {
+            move(pid, node);
+            assertEquals("0 errors", ask(program, '\n'), node);
+        }
+        program.getOutputStream().close();
+        assertEquals(0, program.waitFor());
+    }
+
+    /** Covers timers that count processor time, locked memory and affinity. */
+    @Test
+    void settingsStayOnAndOffWhereverTheyWereChanged() throws Exception {
+        Process program = lab.startCommand("n1", "fulcrum", "run", "--", Programs.compile(home, "settings"));
+        int pid = Integer.parseInt(program.inputReader().readLine());
+        String off = ask(program, '?');
+        String on = "profiling 1, virtual 1, locked 1, future 1, processors 1";
+        assertTrue(off.startsWith("profiling 0, virtual 0, locked 0, future 0"), off);
+        String expected = off;
+        for (String step : List.of("on", "n2", "n3", "n1", "n2", "off", "n3", "n1", "n2", "on", "n1")) {
+            if (step.startsWith("n")) {
+                move(pid, step);
+                assertEquals(expected, ask(program, '?'), step);
+                assertEquals(
+                        step, home.process("n1", pid).orElseThrow().get("node").getAsString());
+            } else {
+                expected = step.equals("on") ? on : off;
+                assertEquals(expected, ask(program, step.equals("on") ? '1' : '0'));
+            }
+        }
+        program.getOutputStream().close();
+        assertEquals(0, program.waitFor());
+    }
+
+    /** Sends a character to a program, and returns the line that it answers. */
+    private static String ask(Process program, char command) throws IOException {
+        program.outputWriter().append(command).flush();
+        return String.valueOf(program.inputReader().readLine());
     }
 
     private void move(int pid, String node) {

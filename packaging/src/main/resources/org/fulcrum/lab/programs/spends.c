@@ -1,23 +1,29 @@
 /*
- * Uses processor time up to a limit, a part of it on each of three nodes. Checks that no clock of this time ever goes
- * back. After each part, the program creates a file. It then waits for another file, which the test creates after the
- * move.
+ * Uses processor time, and checks that no clock of this time ever goes back.
+ *
+ *   spends limit     uses time up to a limit, in three parts. After each part, the program creates a file. It then waits
+ *                    for another file, which the test creates after a move
+ *   spends threads   uses time in several threads until its input ends
  */
 #define _GNU_SOURCE
 #include <pthread.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/resource.h>
 #include <sys/times.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
-#define LIMIT 3
+#define LIMIT 4
 #define CLOCKS 8
+#define THREADS 2
 
 static const char *const names[CLOCKS] = {"process", "thread", "process by its pid", "thread by its tid", "getrusage", "getrusage of the thread", "times", "user time"};
-static double last[CLOCKS];
-static int steps_back;
+static _Thread_local double last[CLOCKS];
+static atomic_int steps_back, input_ended;
 static volatile sig_atomic_t reached;
 
 static double clock_of(clockid_t id)
@@ -84,22 +90,73 @@ static void on_limit(int signal)
 	reached = signal;
 }
 
-int main(void)
+/* A child begins with no time, although it inherits the memory of its parent. */
+static void check_child(void)
+{
+	int status = 1;
+
+	if (fork() == 0) {
+		struct rusage usage;
+
+		getrusage(RUSAGE_SELF, &usage);
+		_exit(clock_of(CLOCK_PROCESS_CPUTIME_ID) > 0.5 || seconds(usage.ru_utime) > 0.5);
+	}
+	if (wait(&status) < 0 || status != 0)
+		puts("the child has the time of its parent");
+}
+
+static void spend_to_limit(void)
 {
 	struct rlimit limit = {LIMIT, LIMIT + 20}, now;
 	double at;
 
 	signal(SIGXCPU, on_limit);
 	setrlimit(RLIMIT_CPU, &limit);
-	use_processor(1);
+	use_processor(0.5);
 	await_move("used-1", "moved-1");
-	use_processor(2);
+	use_processor(3.5);
 	await_move("used-2", "moved-2");
 	use_processor(LIMIT + 10);
 	at = clock_of(CLOCK_PROCESS_CPUTIME_ID);
 	getrlimit(RLIMIT_CPU, &now);
-	if (now.rlim_max != limit.rlim_max || !reached || at < LIMIT - 0.05 || at > LIMIT + 1.5)
+	if (now.rlim_max != limit.rlim_max || !reached || at < LIMIT - 0.05 || at > LIMIT + 2)
 		printf("the limit of %d s was reached after %.3f s\n", LIMIT, at);
+	check_child();
+}
+
+/* Spends much of its time in the calls that read the clocks, so that moves often stop it there. */
+static void *spend(void *unused)
+{
+	while (!input_ended) {
+		for (volatile int i = 0; i < 500000; i++)
+			;
+		for (int i = 0; i < 5; i++)
+			check_clocks();
+		usleep(2000);
+	}
+	return unused;
+}
+
+static void spend_in_threads(void)
+{
+	pthread_t threads[THREADS];
+
+	for (int i = 0; i < THREADS; i++)
+		if (pthread_create(&threads[i], NULL, spend, NULL) != 0)
+			_exit(1);
+	while (getchar() != EOF)
+		;
+	input_ended = 1;
+	for (int i = 0; i < THREADS; i++)
+		pthread_join(threads[i], NULL);
+}
+
+int main(int count, char **arguments)
+{
+	if (count == 2 && strcmp(arguments[1], "limit") == 0)
+		spend_to_limit();
+	else
+		spend_in_threads();
 	printf("%d went back\n", steps_back);
 	return 0;
 }

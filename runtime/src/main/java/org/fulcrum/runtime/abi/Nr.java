@@ -67,6 +67,9 @@ public final class Nr {
     /** mremap(2). */
     public static final int MREMAP = 25;
 
+    /** mincore(2). */
+    public static final int MINCORE = 27;
+
     /** madvise(2). */
     public static final int MADVISE = 28;
 
@@ -81,6 +84,9 @@ public final class Nr {
 
     /** nanosleep(2). */
     public static final int NANOSLEEP = 35;
+
+    /** getitimer(2). */
+    public static final int GETITIMER = 36;
 
     /** getpid(2). */
     public static final int GETPID = 39;
@@ -201,6 +207,12 @@ public final class Nr {
 
     /** setpriority(2). */
     public static final int SETPRIORITY = 141;
+
+    /** mlockall(2). */
+    public static final int MLOCKALL = 151;
+
+    /** munlockall(2). */
+    public static final int MUNLOCKALL = 152;
 
     /** sched_setaffinity(2). */
     public static final int SCHED_SETAFFINITY = 203;
@@ -393,6 +405,15 @@ public final class Nr {
 
     /** pwritev2(2). */
     public static final int PWRITEV2 = 328;
+
+    /** pkey_mprotect(2). */
+    public static final int PKEY_MPROTECT = 329;
+
+    /** pkey_alloc(2). */
+    public static final int PKEY_ALLOC = 330;
+
+    /** pkey_free(2). */
+    public static final int PKEY_FREE = 331;
 
     /** rseq(2). */
     public static final int RSEQ = 334;

@@ -125,6 +125,17 @@ public final class Registers {
         rip(rip() - SYSCALL_INSTRUCTION_BYTES);
     }
 
+    /** Returns a copy in which each general-purpose register with the value {@code from} has the value {@code to}. */
+    public Registers replace(long from, long to) {
+        Registers copy = copy();
+        for (int i = 0; i < ORIG_RAX; i++) {
+            if (values[i] == from) {
+                copy.values[i] = to;
+            }
+        }
+        return copy;
+    }
+
     /** Returns the values in the order of the structure. */
     public long[] toArray() {
         return values.clone();

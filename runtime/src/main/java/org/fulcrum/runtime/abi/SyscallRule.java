@@ -76,6 +76,8 @@ public record SyscallRule(
         OWN("forwarded/own"),
         /** Like {@link #OWN}, but the thread id 0 means the calling thread. */
         SELF("forwarded/self"),
+        /** Like {@link #SELF}. If the host refuses the call for lack of rights, the process returns home. */
+        POLICY("forwarded/policy"),
         /**
          * Executed by the deputy. If that succeeds and the call concerns the process itself, it is executed on the host
          * too.
@@ -111,7 +113,7 @@ public record SyscallRule(
         public boolean raisesNotification() {
             return switch (this) {
                 case NATIVE, THREAD, ANSWERED, ABSENT -> false;
-                case ANONYMOUS, COUNTED, FORWARD, OWN, SELF, BOTH, EXIT, END, HOME -> true;
+                case ANONYMOUS, COUNTED, FORWARD, OWN, SELF, POLICY, BOTH, EXIT, END, HOME -> true;
             };
         }
 

@@ -140,7 +140,7 @@ public final class SyscallTable {
         Kind kind = Kind.of(words[2]);
         List<Argument> arguments = new ArrayList<>();
         int selectorArgument = -1;
-        int threadArgument = kind == Kind.OWN || kind == Kind.SELF ? 0 : -1;
+        int threadArgument = kind == Kind.OWN || kind == Kind.SELF || kind == Kind.POLICY ? 0 : -1;
         int interruptedResult = Errno.ERESTARTSYS;
         for (int i = 3; i < words.length; i++) {
             String word = words[i];

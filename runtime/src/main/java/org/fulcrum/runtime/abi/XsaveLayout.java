@@ -29,6 +29,8 @@ public final class XsaveLayout {
      */
     private static final int PKRU = 9;
 
+    private static final Part PKRU_PART = new Part(2688, 8);
+
     private static final int LEGACY_BYTES = 464;
 
     /**
@@ -55,7 +57,7 @@ public final class XsaveLayout {
             7,
             new Part(1664, 1024),
             PKRU,
-            new Part(2688, 8),
+            PKRU_PART,
             17,
             new Part(2752, 64),
             18,
@@ -95,6 +97,17 @@ public final class XsaveLayout {
      */
     private static Part common(int number, Part own) {
         return COMMON.getOrDefault(number, new Part(COMMON_END + own.offset(), own.bytes()));
+    }
+
+    /** Returns a copy of a state in the common layout, in which no protection key denies an access. */
+    public static byte[] withAccessToAllKeys(byte[] state) {
+        byte[] copy = state.clone();
+        ByteBuffer fields = ByteBuffer.wrap(copy).order(ByteOrder.LITTLE_ENDIAN);
+        if ((fields.getLong(PRESENT_PARTS_OFFSET) & 1L << PKRU) != 0 && PKRU_PART.end() <= copy.length) {
+            fields.putInt(PKRU_PART.offset(), 0);
+            fields.putLong(USED_PARTS_OFFSET, fields.getLong(USED_PARTS_OFFSET) | 1L << PKRU);
+        }
+        return copy;
     }
 
     /** Converts an area of this processor to the common layout. */

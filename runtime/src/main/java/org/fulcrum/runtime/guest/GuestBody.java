@@ -173,12 +173,13 @@ public final class GuestBody {
 
     private void startBody(CommandQueue.HomeCommand command, List<Long> limits) throws IOException {
         Session s = session();
-        ResourceLimits.apply(localPid(), limits, s.usage().clockOffsetNanos());
+        boolean mayLock = ResourceLimits.apply(localPid(), limits, s.usage().clockOffsetNanos());
         if (s.context().ofOtherSite()) {
             Scheduling.limitToOrdinary(localPid());
         }
         // Runs on the tracer thread, so that RUNNING is sent before any frame about the threads, such as NEED_MIRROR.
         body().tracer().call(() -> {
+            body().applySettings(mayLock);
             body().shortenWaits();
             s.tracing().run();
             residency.run();

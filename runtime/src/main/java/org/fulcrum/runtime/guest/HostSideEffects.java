@@ -15,6 +15,7 @@ final class HostSideEffects {
     private static final int LIMIT_BYTES = 16;
 
     private final int bodyPid;
+    private final ThreadIds threads;
     private final int minNice;
     private final BodyUsage usage;
     private final GuestTimers timers;
@@ -24,14 +25,13 @@ final class HostSideEffects {
     /**
      * Creates the repetition of calls for one body.
      *
-     * @param bodyPid pid of the body on this node
-     * @param ofOtherSite whether the guest belongs to another site, and so may not have a raised priority
      * @param usage resource usage of the program
      * @param timers timers that run on this node
      */
-    HostSideEffects(int bodyPid, boolean ofOtherSite, BodyUsage usage, GuestTimers timers) {
-        this.bodyPid = bodyPid;
-        minNice = ofOtherSite ? 0 : Integer.MIN_VALUE;
+    HostSideEffects(BodyContext context, BodyUsage usage, GuestTimers timers) {
+        bodyPid = context.body().localPid();
+        threads = context.threads();
+        minNice = context.ofOtherSite() ? 0 : Integer.MIN_VALUE; // guests of other sites get no raised priority
         this.usage = usage;
         this.timers = timers;
     }
@@ -40,23 +40,19 @@ final class HostSideEffects {
      * Repeats a call that has succeeded on the home node. If this runtime may not raise a limit or priority, the lower
      * value remains on this node. The program still sees the new value, which applies on the home node.
      *
-     * @param homePid pid of the process on the home node
      * @return whether the thread itself must also make the call on this node
      */
-    boolean repeat(PendingCall call, int homePid) {
+    boolean repeat(PendingCall call) {
         int targetArgument = call.rule().threadArgument();
-        long target = targetArgument < 0 ? 0 : call.arguments()[targetArgument];
-        if (target != 0 && target != call.homeTid() && target != homePid) {
+        int target = targetArgument < 0 ? 0 : (int) call.arguments()[targetArgument];
+        int hostTid = target == 0 ? call.hostTid() : threads.hostTidOf(target);
+        if (hostTid == 0) { // the call concerns another process
             return false;
         }
         long[] arguments = call.arguments();
         switch (call.rule().nr()) {
             case Nr.SETPRIORITY ->
-                Kernel.call(
-                        Nr.SETPRIORITY,
-                        arguments[0],
-                        target == homePid ? bodyPid : call.hostTid(),
-                        Math.max(minNice, (int) arguments[2]));
+                Kernel.call(Nr.SETPRIORITY, arguments[0], hostTid, Math.max(minNice, (int) arguments[2]));
             case Nr.SETRLIMIT -> limit(arguments[0], arguments[1]);
             case Nr.PRLIMIT64 -> limit(arguments[1], arguments[2]);
             case Nr.TIMER_DELETE -> {

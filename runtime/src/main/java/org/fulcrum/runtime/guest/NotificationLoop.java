@@ -127,11 +127,13 @@ final class NotificationLoop {
             return;
         }
         switch (rule.kind()) {
-            case OWN, SELF -> {
+            case OWN, SELF, POLICY -> {
                 if (!targetsOwnThread(rule) || signals.staysHome(nr, arguments)) {
                     forward(id, hostTid, nr, rule);
                 } else if (rule.kind() == SyscallRule.Kind.OWN) {
                     signals.sendByCourier(id, hostTid, nr, arguments.clone());
+                } else if (rule.kind() == SyscallRule.Kind.POLICY) {
+                    PolicyCalls.execute(context, id, hostTid, rule, arguments);
                 } else {
                     notifications.continueCall(
                             id); // safe: no other thread can change these arguments, which are numbers
@@ -159,7 +161,7 @@ final class NotificationLoop {
 
     private boolean targetsOwnThread(SyscallRule rule) {
         int homeTid = (int) arguments[rule.threadArgument()];
-        return homeTid == 0 ? rule.kind() == SyscallRule.Kind.SELF : threads.hostTidOf(homeTid) != 0;
+        return homeTid == 0 ? rule.kind() != SyscallRule.Kind.OWN : threads.hostTidOf(homeTid) != 0;
     }
 
     private void mapFile(long id, int hostTid, int nr, SyscallRule rule) {

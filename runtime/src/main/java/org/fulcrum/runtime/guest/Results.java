@@ -59,7 +59,7 @@ final class Results {
         notifications = context.notifications();
         pendingCalls = context.pendingCalls();
         figureAnswers = new FigureAnswers(context, bodyUsage, signals);
-        hostSideEffects = new HostSideEffects(bodyPid, context.ofOtherSite(), bodyUsage, timers);
+        hostSideEffects = new HostSideEffects(context, bodyUsage, timers);
         remainingTimeout = new RemainingTimeout(bodyPid);
         pollAnswers = new PollAnswers(bodyPid, memory);
     }
@@ -100,10 +100,7 @@ final class Results {
             notifications.continueCall(call.notification());
             return;
         }
-        if (call.rule().kind() == Kind.BOTH
-                && result >= 0
-                && copied >= 0
-                && hostSideEffects.repeat(call, context.key().pid())) {
+        if (call.rule().kind() == Kind.BOTH && result >= 0 && copied >= 0 && hostSideEffects.repeat(call)) {
             notifications.continueCall(call.notification());
             return;
         }

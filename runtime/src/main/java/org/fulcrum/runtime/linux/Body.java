@@ -53,6 +53,7 @@ public final class Body implements AutoCloseable {
     private long completedAtNanos;
     private @Nullable MemoryLayout layout;
     private @Nullable HomeVdso vdso;
+    private @Nullable ArrivalSettings arrival;
 
     private Body(Vessel vessel, int pid, VdsoImage homeVdso) {
         this.homeVdso = homeVdso;
@@ -150,8 +151,10 @@ public final class Body implements AutoCloseable {
     public Notifications complete(ProcessImage image, boolean hasMailbox) {
         return tracer.call(() -> {
             if (layout != null) {
+                ResourceLimits.allowLockedMemory(localPid());
                 layout.finish();
             }
+            UsageTable.find(process, image.mappings()).ifPresent(UsageTable::disable);
             ThreadRebuild threads =
                     new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image));
             completedAtNanos = System.nanoTime();
@@ -161,6 +164,7 @@ public final class Body implements AutoCloseable {
             process.setCourier(courier);
             threads.restoreSignalActions(false);
             threads.restoreKernelState();
+            arrival = new ArrivalSettings(process, image);
             new ThreadTimers(process).rebuild(image);
             Notifications notifications = installFilter(hasMailbox);
             restorePendingSignals(image);
@@ -217,6 +221,19 @@ public final class Body implements AutoCloseable {
             Descriptors.close(pidfd);
             process.call(pid, Nr.CLOSE, fd);
         }
+    }
+
+    /**
+     * Arms the timers that count processor time, and sets the locking of new mappings. Must run on the tracer thread.
+     *
+     * @param mayLock whether the body may lock as much memory as the program at home
+     */
+    public void applySettings(boolean mayLock) {
+        arrival().apply(mayLock);
+    }
+
+    private ArrivalSettings arrival() {
+        return Objects.requireNonNull(arrival, "the body is not complete yet");
     }
 
     /** Resumes all threads of the program. Must run on the tracer thread. */
@@ -325,7 +342,7 @@ public final class Body implements AutoCloseable {
             process.threads().forEach(process::blockSignals);
             List<ThreadImage> threads = capture.withContinuedCalls(read);
             List<OpenMemory> openMemory = MemoryViews.mapOpenMemory(process);
-            ProcessImage image = capture.complete(threads, slots, Capture.ProcessSignals.TRAVEL);
+            ProcessImage image = arrival().restoreIn(capture.complete(threads, slots, Capture.ProcessSignals.TRAVEL));
             return image.with(bodyVdso.homeMappings(image.mappings())).withOpenMemory(openMemory);
         });
     }

@@ -347,7 +347,8 @@ public final class Capture {
                     ProcFs.text(process.pid(), "comm").orElse("?").strip(),
                     clock,
                     new ThreadTimers(process).read(),
-                    List.of());
+                    List.of(),
+                    new SettingsCalls(process).read());
             return timedWaits.withTimeoutsAfter(image, sinceRead);
         } catch (IOException e) {
             throw new UncheckedIOException("reading process " + process.pid(), e);

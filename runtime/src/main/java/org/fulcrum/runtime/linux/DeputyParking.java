@@ -243,6 +243,7 @@ public final class DeputyParking {
                 .putLong(0);
         long at = payload.add(action.array());
         steps.add(Step.of("rt_sigaction", Nr.RT_SIGACTION, Signals.CANCEL, at, 0, 8));
+        steps.addAll(SettingsCalls.disarmSteps(payload));
         payload.write();
         process.batch(process.leader(), steps);
     }

@@ -2,27 +2,19 @@ package org.fulcrum.runtime.linux;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.platform.Vma;
 
 /**
- * A small mapping with the code with which threads complete calls that a move has interrupted. Once created, the
- * mapping belongs to the program and moves with its memory, because a thread may execute this code at the next move.
- * Confined to the tracer thread.
+ * A {@link CodeRegion} with the code with which threads complete calls that a move has interrupted. Confined to the
+ * tracer thread.
  */
 final class FinishCodeRegion {
-    private static final int PROT_READ_EXEC = Vma.READ | Vma.EXEC;
-    private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
-    private static final byte[] MARKER = "fulcrum's rests\n".getBytes(StandardCharsets.US_ASCII);
-
     /**
      * Size of the mapping for the code, in bytes. When the mapping is full, the oldest code is overwritten. By then,
      * its threads have left that code.
      */
     private static final int REGION_BYTES = 1 << 16;
 
+    private static final CodeRegion REGION = new CodeRegion("fulcrum's rests\n", REGION_BYTES);
     private static final int HEAD_BYTES = 64;
     private static final int NEXT_OFFSET = 16;
 
@@ -53,34 +45,10 @@ final class FinishCodeRegion {
 
     /** Returns the mapping for code that an earlier move has made, or makes a new mapping. */
     private long region() {
-        for (Vma v : process.mappings()) {
-            if (v.length() == REGION_BYTES
-                    && v.protection() == PROT_READ_EXEC
-                    && v.path().isEmpty()
-                    && hasMarker(v.start())) {
-                return v.start();
-            }
-        }
-        long region = process.callOrThrow(
-                process.leader(),
-                "mapping memory for the code that finishes a call",
-                Nr.MMAP,
-                0,
-                REGION_BYTES,
-                PROT_READ_EXEC,
-                MAP_PRIVATE_ANONYMOUS,
-                -1,
-                0);
-        Parasite.write(process.pid(), region, MARKER);
-        setNext(region, HEAD_BYTES);
-        return region;
-    }
-
-    private boolean hasMarker(long start) {
-        try {
-            return Arrays.equals(MARKER, process.memory().read(process.pid(), start, MARKER.length));
-        } catch (KernelException unreadable) {
-            return false;
-        }
+        return REGION.find(process, process.mappings()).orElseGet(() -> {
+            long region = REGION.create(process, 0);
+            setNext(region, HEAD_BYTES);
+            return region;
+        });
     }
 }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.platform.PageRun;
@@ -149,6 +150,14 @@ public final class HomeProcess implements AutoCloseable {
      */
     public ProcessUsage usage() {
         return tracer.call(() -> UsageReader.of(process));
+    }
+
+    /**
+     * Returns the usage on other nodes that the program's own clocks include. Empty if it has not come home with such
+     * usage since its last execve(2).
+     */
+    public Optional<ProcessUsage> usedAway(ProcessImage image) {
+        return tracer.call(() -> UsageTable.find(process, image.mappings()).flatMap(UsageTable::added));
     }
 
     private void restoreAfterFailure(ProcessImage undo, CrashRecord record, RuntimeException failure) {
@@ -322,7 +331,9 @@ public final class HomeProcess implements AutoCloseable {
     /** Creates the memory mappings of the body in the returning process. */
     public void layOut(ProcessImage image, List<PageRun> runs) {
         tracer.run(() -> {
+            process.call(process.leader(), Nr.MUNLOCKALL); // the program may have unlocked memory while it was away
             readFiles = new ReadOnlyFiles(process);
+            usageHooks = new UsageHooks(process, image);
             MemoryLayout memory = new MemoryLayout(
                     process, image, runs, List.of(), new HomeVdso(process, HomeVdso.localImage(), image.mappings()));
             memory.createMappings(Optional.empty());
@@ -334,14 +345,20 @@ public final class HomeProcess implements AutoCloseable {
 
     private @Nullable ReadOnlyFiles readFiles;
 
+    private @Nullable UsageHooks usageHooks;
+
     /** Receives the body's pages into the mappings that {@link #layOut} has created. */
     public void receive(StreamSocket socket, LongConsumer progress) throws IOException {
         List<PageRun> destination = tracer.call(Objects.requireNonNull(layout)::destination);
         PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.RECEIVE, destination, progress);
     }
 
-    /** Resumes the program at home, untraced. All its pages must have arrived. */
-    public void resume(ProcessImage captured, CrashRecord record) {
+    /**
+     * Resumes the program at home, untraced. All its pages must have arrived.
+     *
+     * @param usedAway usage of the program that this node's kernel has not counted
+     */
+    public void resume(ProcessImage captured, ProcessUsage usedAway, CrashRecord record) {
         tracer.run(() -> {
             if (layout != null) {
                 layout.finish();
@@ -351,10 +368,14 @@ public final class HomeProcess implements AutoCloseable {
             }
             ProcessImage image = new UnstartedTransfers(process)
                     .withBegunTransfers(new InterruptedWaits(process).withTimeoutsAfterMove(captured));
+            if (usageHooks != null) {
+                image = usageHooks.install(image, usedAway);
+            }
             ThreadRebuild threads = new ThreadRebuild(process, image);
             threads.restoreSignalActions(true);
             threads.restoreKernelState();
             new ThreadTimers(process).start(image);
+            new SettingsCalls(process).apply(process.leader(), image.settings());
             SignalRequeue signals = new SignalRequeue(process);
             signals.clearTable();
             // This is the commit: from now on, the program is the process at home and no longer the body on the host.

@@ -46,6 +46,7 @@ final class MemoryLayout {
     private final List<Vma> missingFiles;
     private final HomeVdso vdso;
     private List<ProtectionOverrides.ProtectedRange> protectedRanges = List.of();
+    private List<Vma> earlierMappings = List.of();
     private SealedPages sealed;
 
     /** The files of a new body, and the sockets over which the body receives them. */
@@ -81,6 +82,10 @@ final class MemoryLayout {
         // The mappings of a new process had to be removed first, because mremap silently overwrites mappings at its
         // target address.
         vdso.install(current.stream().filter(Vma::kernelOwned).toList());
+        if (!new ProtectionKeys(process).allocate(image) && isNewVessel) { // a program must always be able to come home
+            throw new IllegalStateException("the program uses protection keys, and this node has none");
+        }
+        earlierMappings = existing;
         sealed = new SealedPages(process, existing);
         List<SharedObject> objects = SharedObject.of(wanted);
         Set<Vma> shown = SharedObject.allMappings(objects);
@@ -273,6 +278,7 @@ final class MemoryLayout {
     void finish() {
         List<Step> steps = new ArrayList<>();
         protectedRanges.forEach(o -> steps.add(protect(o, o.protection())));
+        steps.addAll(ProtectionKeys.finishSteps(image, earlierMappings));
         for (Vma v : image.mappings()) {
             if (v.has(VmaFlag.LOCKED) && !v.kernelOwned()) {
                 // Locks present pages now and all others when they are first used. Locking the whole mapping at once

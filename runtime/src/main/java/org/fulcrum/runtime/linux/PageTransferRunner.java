@@ -51,6 +51,7 @@ final class PageTransferRunner {
             throws IOException {
         try {
             tracer.run(() -> {
+                new ProtectionKeys(process).allowFullAccess();
                 TraceeDescriptors descriptors = process.descriptors();
                 int fd = descriptors.give(socket.fd());
                 try {

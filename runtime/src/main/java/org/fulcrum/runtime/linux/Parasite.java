@@ -14,19 +14,20 @@ import org.fulcrum.runtime.platform.Vma;
  * for the runtime. Also finds a free address for this code. Thread-safe.
  */
 public final class Parasite {
-    private static final byte[] CODE = load();
+    private static final byte[] CODE = load("parasite.bin");
 
     private Parasite() {}
 
-    private static byte[] load() {
-        String name = "/native/x86_64/parasite.bin";
+    /** Returns a file with code that the runtime copies into processes. The code fits into one page. */
+    static byte[] load(String file) {
+        String name = "/native/x86_64/" + file;
         try (InputStream in = Parasite.class.getResourceAsStream(name)) {
             if (in == null) {
                 throw new IllegalStateException("this build lacks " + name);
             }
             byte[] code = in.readAllBytes();
             if (code.length > ParasiteLayout.CODE_BYTES) {
-                throw new IllegalStateException("the parasite is larger than its page: " + code.length + " bytes");
+                throw new IllegalStateException(name + " is larger than its page: " + code.length + " bytes");
             }
             return code;
         } catch (IOException e) {

@@ -16,6 +16,8 @@ public final class Privileges {
     /** CAP_WAKE_ALARM, which pam_systemd(8) gives to all processes of a local session. */
     private static final long SESSION_CAPABILITIES = 1L << 35;
 
+    private static final long CAP_IPC_LOCK = 1L << 14;
+
     private Privileges() {}
 
     /**
@@ -28,8 +30,17 @@ public final class Privileges {
             return ownerUid != 0
                     && (ids(pid, "Uid").anyMatch(uid -> uid != ownerUid)
                             || ids(pid, "Gid").distinct().count() > 1
-                            || hasCapabilities(pid)
+                            || hasCapability(pid, "CapPrm", ~SESSION_CAPABILITIES)
                             || startedWithRaisedRights(pid));
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    /** Returns whether RLIMIT_MEMLOCK does not apply to a process. Returns false for ended processes. */
+    static boolean mayLockAnyMemory(int pid) {
+        try {
+            return hasCapability(pid, "CapEff", CAP_IPC_LOCK);
         } catch (IOException ended) {
             return false;
         }
@@ -42,8 +53,8 @@ public final class Privileges {
     }
 
     /** Ignores capabilities in another user namespace, because every user may create such a namespace. */
-    private static boolean hasCapabilities(int pid) throws IOException {
-        return (ProcFs.statusMask(pid, "CapPrm") & ~SESSION_CAPABILITIES) != 0
+    private static boolean hasCapability(int pid, String set, long anyOf) throws IOException {
+        return (ProcFs.statusMask(pid, set) & anyOf) != 0
                 && Files.isSameFile(Path.of("/proc/" + pid + "/ns/user"), Path.of("/proc/self/ns/user"));
     }
 

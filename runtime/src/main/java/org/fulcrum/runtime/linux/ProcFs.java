@@ -28,6 +28,7 @@ public final class ProcFs {
     /** Mark of kernel threads in the flags field of /proc/PID/stat (linux/sched.h). */
     private static final long PF_KTHREAD = 0x0020_0000;
 
+    private static final String PROTECTION_KEY = "ProtectionKey:";
     private static final String FLAGS = "VmFlags:";
 
     /**
@@ -112,8 +113,12 @@ public final class ProcFs {
         try (BufferedReader lines = Files.newBufferedReader(path(pid, "smaps"), StandardCharsets.ISO_8859_1)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith(FLAGS)) {
-                    int traits = VmaFlag.bits(line.substring(FLAGS.length()));
-                    mappings.set(mappings.size() - 1, mappings.getLast().withFlags(traits));
+                    int flags = mappings.getLast().flags() | VmaFlag.bits(line.substring(FLAGS.length()));
+                    mappings.set(mappings.size() - 1, mappings.getLast().withFlags(flags));
+                } else if (line.startsWith(PROTECTION_KEY)) {
+                    int key = Integer.parseInt(
+                            line.substring(PROTECTION_KEY.length()).strip());
+                    mappings.set(mappings.size() - 1, mappings.getLast().withProtectionKey(key));
                 } else if (Character.digit(line.charAt(0), 16) >= 0 && !Character.isUpperCase(line.charAt(0))) {
                     mappings.add(parseMapping(line)); // lines that describe a mapping begin with a capital letter
                 }

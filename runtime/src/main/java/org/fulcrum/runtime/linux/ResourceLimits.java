@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.platform.ProcessorClock;
 
 /**
  * Resource limits and priority that the host's kernel enforces on a body (getrlimit(2), getpriority(2)). They limit
@@ -26,6 +27,7 @@ public final class ResourceLimits {
 
     private static final int RLIMIT_FSIZE = 1;
     private static final int RLIMIT_NOFILE = 7;
+    private static final long UNLIMITED = -1;
     private static final int NAME_COLUMNS = 26;
     private static final int LIMIT_BYTES = 16;
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -51,7 +53,10 @@ public final class ResourceLimits {
         return counts && value > 0 && value < Long.MAX_VALUE - SCRATCH_BYTES ? value + SCRATCH_BYTES : value;
     }
 
-    /** Returns the nice value of a process, then the soft and the hard limit of each kind that a body gets. */
+    /**
+     * Returns the nice value of a process, then the soft and the hard limit of each kind that a body gets. A body has
+     * no capabilities. So if the process may lock any amount of memory, the body gets no limit on locked memory.
+     */
     public static List<Long> read(int pid) {
         List<Long> values = new ArrayList<>();
         values.add((long) Niceness.of(pid));
@@ -60,7 +65,8 @@ public final class ResourceLimits {
             throw unreadable(pid);
         }
         for (int resource : BODY_LIMITS) {
-            values.addAll(limits.subList(2 * resource, 2 * resource + 2));
+            boolean exempt = resource == RLIMIT_MEMLOCK && Privileges.mayLockAnyMemory(pid);
+            values.addAll(exempt ? List.of(UNLIMITED, UNLIMITED) : limits.subList(2 * resource, 2 * resource + 2));
         }
         return values;
     }
@@ -102,6 +108,42 @@ public final class ResourceLimits {
         }
     }
 
+    /**
+     * Applies RLIMIT_CPU to the sum of the time on this node and on others. Like the kernel, this method sends SIGKILL
+     * at the hard limit. At the soft limit it sends SIGXCPU, and raises that limit to the next second.
+     *
+     * @param awayNanos processor time that this node's kernel has not counted, in nanoseconds
+     */
+    public static void enforceProcessorTime(int pid, long awayNanos) {
+        List<Long> limits = all(pid);
+        if (limits.isEmpty() || limits.get(2 * RLIMIT_CPU) < 0) {
+            return;
+        }
+        long soft = limits.get(2 * RLIMIT_CPU);
+        long hard = limits.get(2 * RLIMIT_CPU + 1);
+        NativeMemory pair = new NativeMemory(LIMIT_BYTES);
+        long seconds = (UsageReader.nanos(pid, ProcessorClock.EXACT, pair) + awayNanos) / SECOND_NANOS;
+        if (hard >= 0 && seconds >= hard) {
+            Signals.send(pid, Signals.SIGKILL);
+        } else if (seconds >= soft) {
+            pair.putLong(0, seconds + 1);
+            pair.putLong(8, hard);
+            Kernel.call(Nr.PRLIMIT64, pid, RLIMIT_CPU, pair.address(), 0);
+            Signals.send(pid, Signals.SIGXCPU);
+        }
+    }
+
+    /**
+     * Removes the limit on locked memory from a new body, if this runtime may do so. The body must lock the program's
+     * memory before it gets the program's limits.
+     */
+    static void allowLockedMemory(int pid) {
+        NativeMemory limit = new NativeMemory(LIMIT_BYTES);
+        limit.putLong(0, UNLIMITED);
+        limit.putLong(8, UNLIMITED);
+        Kernel.call(Nr.PRLIMIT64, pid, RLIMIT_MEMLOCK, limit.address(), 0);
+    }
+
     /** Returns whether a process may write a core file. */
     public static boolean allowsCoreDump(int pid) {
         NativeMemory limit = new NativeMemory(LIMIT_BYTES);
@@ -109,7 +151,7 @@ public final class ResourceLimits {
     }
 
     private static long limit(String word) {
-        return word.equals("unlimited") ? -1 : Long.parseUnsignedLong(word);
+        return word.equals("unlimited") ? UNLIMITED : Long.parseUnsignedLong(word);
     }
 
     private static IllegalStateException unreadable(int pid) {
@@ -120,17 +162,21 @@ public final class ResourceLimits {
      * Applies the values from {@link #read} to a body. A limit that this runtime may not raise stays lower.
      *
      * @param usedNanos processor time that the host's kernel has not counted, in nanoseconds
+     * @return whether the body has got the limit on locked memory
      */
-    public static void apply(int pid, List<Long> values, long usedNanos) {
+    public static boolean apply(int pid, List<Long> values, long usedNanos) {
         if (values.size() != 1 + 2 * BODY_LIMITS.length) {
             throw new IllegalArgumentException(values.size() + " limits");
         }
         Niceness.set(pid, values.getFirst().intValue());
         NativeMemory limit = new NativeMemory(LIMIT_BYTES);
+        boolean mayLock = false;
         for (int i = 0; i < BODY_LIMITS.length; i++) {
             limit.putLong(0, forBody(BODY_LIMITS[i], values.get(1 + 2 * i), usedNanos));
             limit.putLong(8, forBody(BODY_LIMITS[i], values.get(2 + 2 * i), usedNanos));
-            Kernel.call(Nr.PRLIMIT64, pid, BODY_LIMITS[i], limit.address(), 0);
+            long result = Kernel.call(Nr.PRLIMIT64, pid, BODY_LIMITS[i], limit.address(), 0);
+            mayLock |= BODY_LIMITS[i] == RLIMIT_MEMLOCK && !Kernel.failed(result);
         }
+        return mayLock;
     }
 }

@@ -43,6 +43,13 @@ public final class Scheduling {
         return new ThreadScheduling(attributes, unrestricted ? new byte[0] : processors, slack);
     }
 
+    /** Returns a mask that allows every processor of any node. */
+    static byte[] allProcessors() {
+        byte[] mask = new byte[PROCESSORS_BYTES];
+        Arrays.fill(mask, (byte) -1);
+        return mask;
+    }
+
     private static byte[] processors(int tid, NativeMemory memory) {
         long bytes = Kernel.call(Nr.SCHED_GETAFFINITY, tid, PROCESSORS_BYTES, memory.address());
         return Kernel.failed(bytes) ? new byte[0] : memory.get(0, (int) bytes);

@@ -13,6 +13,9 @@ public final class Signals {
     /** Write to a pipe without readers. */
     public static final int SIGPIPE = 13;
 
+    /** The soft limit on processor time has been reached. */
+    public static final int SIGXCPU = 24;
+
     /** A file has reached RLIMIT_FSIZE. */
     public static final int SIGXFSZ = 25;
 

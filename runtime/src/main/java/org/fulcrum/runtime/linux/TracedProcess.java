@@ -266,8 +266,9 @@ public final class TracedProcess {
         injection.useInjectionPoint(vdso().prepare());
         scratchBytes = ParasiteLayout.regionBytes(slots);
         int flags = 0x2 | 0x20 | 0x100000 | 0x4000; // PRIVATE, ANONYMOUS, FIXED_NOREPLACE, NORESERVE
-        callOrThrow(leader, "mapping the scratch region", Nr.MMAP, base, scratchBytes, 3, flags, -1, 0);
+        callOrThrow(leader, "mapping the scratch region", Nr.MMAP, base, ParasiteLayout.CODE_BYTES, 3, flags, -1, 0);
         try {
+            Kernel.check(growScratch(base), "mapping the scratch region in process " + pid);
             installParasite(base);
         } catch (KernelException e) {
             call(leader, Nr.MUNMAP, base, scratchBytes);
@@ -276,13 +277,23 @@ public final class TracedProcess {
     }
 
     /**
-     * Completes the scratch region of a runtime that ended while creating it. Perhaps the region is mapped but contains
-     * no code yet.
+     * Completes the scratch region of a runtime that ended while creating it. Perhaps the region has only its first
+     * page, or contains no code yet.
      */
     void completeScratch(long base, int slots) {
         injection.useInjectionPoint(vdso().prepare());
         scratchBytes = ParasiteLayout.regionBytes(slots);
+        growScratch(base); // fails if the region already has its size
         installParasite(base);
+    }
+
+    /**
+     * Grows the scratch region from its first page to its full size. If the program locks all new mappings
+     * (mlockall(2)), only this page counts towards its limit and is filled with memory.
+     */
+    private long growScratch(long base) {
+        call(leader, Nr.MUNLOCK, base, ParasiteLayout.CODE_BYTES);
+        return call(leader, Nr.MREMAP, base, ParasiteLayout.CODE_BYTES, scratchBytes, 0);
     }
 
     private void installParasite(long base) {

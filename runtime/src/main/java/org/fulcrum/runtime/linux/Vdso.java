@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
@@ -115,6 +116,12 @@ final class Vdso {
     /** Returns the address of the loop in which a thread waits for a tracer. 0 if the vdso has no room for it. */
     long waitingLoop() {
         return room ? injectionPoint + ParasiteLayout.WAITING_LOOP : 0;
+    }
+
+    /** Returns the address of a function that every vdso has. The process must be at home. */
+    long function(String name) {
+        return mapping.start()
+                + Objects.requireNonNull(HomeVdso.localImage().functions().get(name), name);
     }
 
     /** Returns whether a thread executes the injection point. */

@@ -174,7 +174,7 @@ final class Departure {
                     image,
                     runs,
                     new ArrayList<>(whole.keySet()),
-                    source.usage().plus(process.usedAway()),
+                    source.usage().plus(source.usedAway(image).orElseGet(process::usedAway)),
                     ProcFs.allowsHugePages(process.pid()));
             return image;
         }

@@ -96,7 +96,7 @@ final class Homecoming {
         faults.reached(FaultPoint.RETURN_RECEIVED);
         progress.phase(MovePhase.COMMIT);
         process.usedAway(captured.usage().missingIn(target.usage()));
-        target.resume(captured.image(), journal.crashRecord(process, process.epoch() + 1));
+        target.resume(captured.image(), process.usedAway(), journal.crashRecord(process, process.epoch() + 1));
         mailboxes.showMailbox(process.key(), process.uid());
         progress.programResumed();
         process.commit(null);

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.Privileges;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.ReadLeases;
+import org.fulcrum.runtime.linux.ResourceLimits;
 import org.fulcrum.runtime.linux.ThreadSignals;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -298,9 +299,9 @@ final class ManagedProcess {
     }
 
     /**
-     * Returns the resources that the process used on other nodes and that the home node's kernel has not counted. When
-     * the process leaves home again, its CPU clocks continue from the kernel's count plus this value. This value is
-     * lost when the runtime restarts. The clocks then continue from the kernel's count alone.
+     * Returns the resources that the process used on other nodes and that the home node's kernel has not counted. This
+     * value outlasts execve(2), but not a restart of the runtime. For the copy in the program's memory it is the other
+     * way round.
      */
     synchronized ProcessUsage usedAway() {
         return usedAway;
@@ -308,6 +309,14 @@ final class ManagedProcess {
 
     synchronized void usedAway(ProcessUsage usage) {
         usedAway = usage;
+    }
+
+    /** Applies the limit on processor time to a process at home that has used a part of this time on other nodes. */
+    void enforceProcessorLimit() {
+        long awayNanos = usedAway().total().clockNanos();
+        if (awayNanos > 0 && state() == ResidencyMachine.State.AT_HOME) {
+            ResourceLimits.enforceProcessorTime(pid(), awayNanos);
+        }
     }
 
     /** Saves the command line before the process leaves home, because the deputy shows a different command line. */

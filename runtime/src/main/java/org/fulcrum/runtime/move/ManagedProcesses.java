@@ -289,6 +289,7 @@ final class ManagedProcesses implements AutoCloseable {
                 List.copyOf(processes.values()).forEach(this::forgetIfEnded);
                 descendantSearch.poll(processes.values()).forEach(this::manageChild);
                 processes.values().forEach(ManagedProcess::bringHomeIfNeeded);
+                processes.values().forEach(ManagedProcess::enforceProcessorLimit);
                 Thread.sleep(POLL_INTERVAL_MILLIS);
             }
         } catch (InterruptedException e) {

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
  * @param clockNanos CLOCK_MONOTONIC of the process when the image was read, in nanoseconds; 0 if unknown
  * @param timers timers that signal one specific thread
  * @param openMemory shared memory that is mapped and also has descriptors
+ * @param settings further settings of the whole process
  */
 public record ProcessImage(
         int pid,
@@ -35,7 +36,8 @@ public record ProcessImage(
         String name,
         long clockNanos,
         List<ThreadTimer> timers,
-        List<OpenMemory> openMemory) {
+        List<OpenMemory> openMemory,
+        ProcessSettings settings) {
     /** Size of a kernel sigaction, in bytes. */
     public static final int SIGACTION_BYTES = 32;
 
@@ -52,7 +54,7 @@ public record ProcessImage(
         openMemory = List.copyOf(openMemory);
     }
 
-    /** Creates an image without timers and open memory. The time at which it was read is unknown. */
+    /** Creates an image without timers, open memory and settings. The time at which it was read is unknown. */
     public ProcessImage(
             int pid,
             long scratchBase,
@@ -77,7 +79,8 @@ public record ProcessImage(
                 name,
                 0,
                 List.of(),
-                List.of());
+                List.of(),
+                ProcessSettings.NONE);
     }
 
     /**
@@ -101,22 +104,27 @@ public record ProcessImage(
 
     /** Returns a copy with other signals that are pending for the process, and with other threads. */
     public ProcessImage withSignalsAndThreads(List<byte[]> signals, List<ThreadImage> newThreads) {
-        return with(newThreads, mappings, signals, timers, openMemory);
+        return with(newThreads, mappings, signals, timers, openMemory, settings);
     }
 
     /** Returns a copy with other mappings. */
     public ProcessImage with(List<Vma> others) {
-        return with(threads, others, pending, timers, openMemory);
+        return with(threads, others, pending, timers, openMemory, settings);
     }
 
     /** Returns a copy with other timers. */
     public ProcessImage withTimers(List<ThreadTimer> others) {
-        return with(threads, mappings, pending, others, openMemory);
+        return with(threads, mappings, pending, others, openMemory, settings);
     }
 
     /** Returns a copy with other open memory. */
     public ProcessImage withOpenMemory(List<OpenMemory> others) {
-        return with(threads, mappings, pending, timers, others);
+        return with(threads, mappings, pending, timers, others, settings);
+    }
+
+    /** Returns a copy with other settings. */
+    public ProcessImage withSettings(ProcessSettings others) {
+        return with(threads, mappings, pending, timers, openMemory, others);
     }
 
     private ProcessImage with(
@@ -124,7 +132,8 @@ public record ProcessImage(
             List<Vma> newMappings,
             List<byte[]> newPending,
             List<ThreadTimer> newTimers,
-            List<OpenMemory> newOpenMemory) {
+            List<OpenMemory> newOpenMemory,
+            ProcessSettings newSettings) {
         return new ProcessImage(
                 pid,
                 scratchBase,
@@ -138,7 +147,8 @@ public record ProcessImage(
                 name,
                 clockNanos,
                 newTimers,
-                newOpenMemory);
+                newOpenMemory,
+                newSettings);
     }
 
     /** Returns the thread ids at home. */

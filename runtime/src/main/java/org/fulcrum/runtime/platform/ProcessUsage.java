@@ -2,6 +2,7 @@ package org.fulcrum.runtime.platform;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Resources that a process has used so far.
@@ -21,6 +22,12 @@ public record ProcessUsage(ResourceUsage total, Map<Integer, ResourceUsage> thre
     /** Returns the usage of a thread. */
     public ResourceUsage thread(int tid) {
         return threads.getOrDefault(tid, ResourceUsage.NONE);
+    }
+
+    /** Returns whether the process or one of its threads has used processor time. */
+    public boolean hasProcessorTime() {
+        return Stream.concat(Stream.of(total), threads.values().stream())
+                .anyMatch(u -> u.clockNanos() > 0 || u.userMicros() > 0 || u.systemMicros() > 0);
     }
 
     /**

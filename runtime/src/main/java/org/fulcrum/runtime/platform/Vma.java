@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param device device of the file as major:minor, in the kernel's format
  * @param inode inode number of the file; 0 if there is no file
  * @param path path or name; empty for unnamed anonymous memory
- * @param flags bits of its {@link VmaFlag}s; also 0 if they were not read
+ * @param flags bits of its {@link VmaFlag}s, and its {@link #protectionKey}; also 0 if they were not read
  */
 public record Vma(
         long start,
@@ -34,6 +34,8 @@ public record Vma(
     /** Permission to execute code (PROT_EXEC). */
     public static final int EXEC = 4;
 
+    private static final int KEY_SHIFT = 24;
+    private static final int KEY_MASK = 15;
     private static final String DELETED = " (deleted)";
     private static final Pattern MAILBOX =
             Pattern.compile("/.*/dicom/[0-9]+/\\+?[^/]+:[0-9]+:[0-9]+(?: \\(deleted\\))?");
@@ -52,6 +54,19 @@ public record Vma(
     /** Returns whether the mapping has this flag. */
     public boolean has(VmaFlag flag) {
         return (flags & flag.bit()) != 0;
+    }
+
+    /**
+     * Returns the protection key that the program has given to the mapping (pkeys(7)), or 0. The kernel itself chooses
+     * the key of memory that may only be executed.
+     */
+    public int protectionKey() {
+        return protection == EXEC ? 0 : flags >> KEY_SHIFT & KEY_MASK;
+    }
+
+    /** Returns a copy with a protection key. */
+    public Vma withProtectionKey(int key) {
+        return withFlags(flags & ~(KEY_MASK << KEY_SHIFT) | (key & KEY_MASK) << KEY_SHIFT);
     }
 
     /** Returns the size in bytes. */

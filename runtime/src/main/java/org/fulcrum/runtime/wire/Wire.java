@@ -13,6 +13,7 @@ import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessSettings;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ResourceUsage;
 import org.fulcrum.runtime.platform.ThreadImage;
@@ -214,6 +215,7 @@ public final class Wire {
         c.image().timers().forEach(t -> timer(w, t));
         w.putInt(c.image().openMemory().size());
         c.image().openMemory().forEach(m -> openMemory(w, m));
+        settings(w, c.image().settings());
         return w.payload();
     }
 
@@ -234,9 +236,10 @@ public final class Wire {
         for (int i = count(r, OPEN_MEMORY_BYTES); i > 0; i--) {
             open.add(openMemory(r));
         }
+        ProcessSettings settings = settings(r);
         r.requireEnd();
         return new CapturedProcess(
-                c.image().withTimers(timers).withOpenMemory(open),
+                c.image().withTimers(timers).withOpenMemory(open).withSettings(settings),
                 c.pageRuns(),
                 c.wholeMappings(),
                 new ProcessUsage(whole, threads),
@@ -248,6 +251,24 @@ public final class Wire {
         CapturedProcess captured = state(r, false);
         r.requireEnd();
         return captured;
+    }
+
+    private static void settings(FrameWriter w, ProcessSettings s) {
+        w.putInt(s.protectionKeys())
+                .putInt(s.futureLocks())
+                .putInt(s.processorTimers().size());
+        s.processorTimers()
+                .forEach(t -> w.putInt(t.which()).putLong(t.intervalMicros()).putLong(t.remainingMicros()));
+    }
+
+    private static ProcessSettings settings(FrameReader r) throws FrameException {
+        int protectionKeys = r.int32();
+        int futureLocks = r.int32();
+        List<ProcessSettings.ProcessorTimer> timers = new ArrayList<>();
+        for (int i = count(r, Integer.BYTES + 2 * Long.BYTES); i > 0; i--) {
+            timers.add(new ProcessSettings.ProcessorTimer(r.int32(), r.int64(), r.int64()));
+        }
+        return new ProcessSettings(protectionKeys, futureLocks, timers);
     }
 
     private static void openMemory(FrameWriter w, OpenMemory m) {
@@ -360,8 +381,20 @@ public final class Wire {
         }
         long clock = withScheduling ? r.int64() : 0;
         ProcessImage image = new ProcessImage(
-                pid, base, slots, threads, mappings, actions, memoryMap, auxv, pending, name, clock, List.of(),
-                List.of());
+                pid,
+                base,
+                slots,
+                threads,
+                mappings,
+                actions,
+                memoryMap,
+                auxv,
+                pending,
+                name,
+                clock,
+                List.of(),
+                List.of(),
+                ProcessSettings.NONE);
         return new CapturedProcess(image, runs, whole);
     }
 

@@ -47,19 +47,7 @@ class DeputyGuardTest {
             assertEquals("runs", cat.inputReader().readLine());
             int pid = (int) cat.children().findFirst().orElseThrow().pid();
             ProcessImage image = new ProcessImage(
-                    pid,
-                    stackEnd(pid),
-                    1,
-                    List.of(),
-                    List.of(),
-                    new byte[0],
-                    List.of(),
-                    new byte[0],
-                    List.of(),
-                    "",
-                    0,
-                    List.of(),
-                    List.of());
+                    pid, stackEnd(pid), 1, List.of(), List.of(), new byte[0], List.of(), new byte[0], List.of(), "");
             assertThrows(TraceeEnded.class, () -> HomeProcess.recover(image, DeputyRecovery.Stage.PARKING));
             assertEquals("137", cat.inputReader().readLine());
         } finally {

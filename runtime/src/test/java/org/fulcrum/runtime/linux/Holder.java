@@ -13,6 +13,7 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.wire.Wire;
 
 /**
@@ -80,7 +81,7 @@ public final class Holder implements HomeProcess.CrashRecord {
         try (StreamSocket socket = StreamSocket.connect(InetAddress.getLoopbackAddress(), port, TIMEOUT_MILLIS)) {
             returning.receive(socket, bytes -> {});
         }
-        returning.resume(image, new HomeProcess.CrashRecord() {
+        returning.resume(image, ProcessUsage.NONE, new HomeProcess.CrashRecord() {
             @Override
             public void saveUndo(ProcessImage undo) {
                 crashRecord.saveUndo(undo);

@@ -11,19 +11,7 @@ import org.junit.jupiter.api.Test;
 class HostImageTest {
     private static ProcessImage image(int pid, long scratchBase, int slots) {
         return new ProcessImage(
-                pid,
-                scratchBase,
-                slots,
-                List.of(),
-                List.of(),
-                new byte[0],
-                List.of(),
-                new byte[0],
-                List.of(),
-                "",
-                0,
-                List.of(),
-                List.of());
+                pid, scratchBase, slots, List.of(), List.of(), new byte[0], List.of(), new byte[0], List.of(), "");
     }
 
     @Test

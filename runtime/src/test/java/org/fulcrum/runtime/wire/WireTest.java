@@ -19,6 +19,7 @@ import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessSettings;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ResourceUsage;
 import org.fulcrum.runtime.platform.ThreadImage;
@@ -53,7 +54,8 @@ class WireTest {
                 List.of(new byte[128]),
                 new ThreadScheduling(new byte[56], new byte[] {1}, 50_000));
         Vma code = new Vma(0x1000, 0x3000, 5, false, 0x2000, "08:01", 99, "/usr/bin/x")
-                .withFlags(VmaFlag.WIPED_ON_FORK.bit());
+                .withFlags(VmaFlag.WIPED_ON_FORK.bit())
+                .withProtectionKey(3);
         ProcessImage image = new ProcessImage(
                         57,
                         1L << 40,
@@ -65,6 +67,7 @@ class WireTest {
                         new byte[] {9},
                         List.of(),
                         "x")
+                .withSettings(new ProcessSettings(0b1010, 2, List.of(new ProcessSettings.ProcessorTimer(1, 5, 3))))
                 .withTimers(List.of(new ThreadTimer(7, 1, 32, -1L, 58, 10, 5)))
                 .withOpenMemory(
                         List.of(new OpenMemory(99, 1L << 33, List.of(4, 5), List.of(new PageRun(0x5000, 0x7000)))));
@@ -86,6 +89,8 @@ class WireTest {
         assertEquals(createCapturedProcess().pageRuns(), decoded.pageRuns());
         assertEquals(createCapturedProcess().image().mappings(), decoded.image().mappings());
         assertEquals(createCapturedProcess().image().timers(), decoded.image().timers());
+        assertEquals(createCapturedProcess().image().settings(), decoded.image().settings());
+        assertEquals(3, decoded.image().mappings().getFirst().protectionKey());
         assertEquals(
                 createCapturedProcess().image().threads().getFirst().registers(),
                 decoded.image().threads().getFirst().registers());

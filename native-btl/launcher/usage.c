@@ -1,0 +1,215 @@
+/*
+ * Code that adds the resources used on other nodes to the figures of a program that has come home. The home node's
+ * kernel has not counted them, and offers no way to add them. So the runtime copies this code into the program, and
+ * makes the C library call it (linux/UsageHooks.java).
+ *
+ * The code stays in the program and moves with it. It uses no libc and is position independent. The offsets of its
+ * entries and of its table are fixed (usage.lds, linux/UsageTable.java).
+ */
+#include "syscall.h"
+
+#define NR_getpid 39
+#define NR_getrusage 98
+#define NR_times 100
+#define NR_gettid 186
+#define NR_clock_gettime 228
+#define EFAULT 14
+
+#define RUSAGE_SELF 0
+#define RUSAGE_THREAD 1
+#define RUSAGE_COUNTS 13
+
+#define CLOCK_PROCESS_CPUTIME_ID 2
+#define CLOCK_THREAD_CPUTIME_ID 3
+
+/* Parts of a negative clock number, which names the clock of one process or thread (linux/posix-timers.h). */
+#define CPUCLOCK_OWNER(clock) (~((clock) >> 3))
+#define CPUCLOCK_OF_THREAD 4
+#define CPUCLOCK_KIND 3
+#define CPUCLOCK_PROF 0
+#define CPUCLOCK_VIRT 1
+#define CPUCLOCK_SCHED 2
+
+#define SECOND_MICROS 1000000L
+#define SECOND_NANOS 1000000000L
+#define MICRO_NANOS 1000L
+#define TICK_MICROS 10000L
+
+/* A struct timeval or a struct timespec. */
+struct time {
+    long seconds;
+    long fraction;
+};
+
+struct rusage {
+    struct time user;
+    struct time system;
+    long max_resident;
+    long counts[RUSAGE_COUNTS];
+};
+
+/* The first two fields of struct tms. */
+struct ticks {
+    long user;
+    long system;
+};
+
+/* Resources that the home node's kernel has not counted. */
+struct missing {
+    long tid; /* 0 for the whole process */
+    long clock_nanos;
+    struct rusage usage;
+};
+
+/*
+ * The runtime changes the table only while all threads are stopped, and increments `version` each time. A thread may
+ * have been stopped between its system call and the addition, so it repeats both if the version has changed.
+ */
+struct table {
+    long version;
+    long pid; /* 0 on a host, whose runtime adds the usage itself; a child of fork has another pid, and adds nothing */
+    long (*vdso_clock_gettime)(int, struct time *);
+    long count;
+    struct missing entries[];
+};
+
+extern const struct table usage_table __attribute__((visibility("hidden")));
+
+static inline long call2(long nr, long a, long b)
+{
+    return call6(nr, a, b, 0, 0, 0, 0);
+}
+
+static inline long table_version(void)
+{
+    __asm__ volatile("" ::: "memory");
+    long version = *(const volatile long *)&usage_table.version;
+    __asm__ volatile("" ::: "memory");
+    return version;
+}
+
+/* Returns the entry of a thread, or that of the process for tid 0. Returns a null pointer if nothing must be added. */
+static const struct missing *find(long tid)
+{
+    if (usage_table.pid == 0 || usage_table.pid != call2(NR_getpid, 0, 0))
+        return 0;
+    for (long i = 0; i < usage_table.count; i++)
+        if (usage_table.entries[i].tid == tid)
+            return &usage_table.entries[i];
+    return 0;
+}
+
+static inline long micros(struct time time)
+{
+    return time.seconds * SECOND_MICROS + time.fraction;
+}
+
+static inline void add(struct time *time, long fraction, long per_second)
+{
+    long sum = time->fraction + fraction;
+    time->seconds += sum / per_second;
+    time->fraction = sum % per_second;
+}
+
+static long missing_nanos(int clock)
+{
+    long kind = clock < 0 ? clock & CPUCLOCK_KIND : CPUCLOCK_SCHED;
+    long owner = clock < 0 ? CPUCLOCK_OWNER(clock) : 0;
+    const struct missing *missing = 0;
+
+    if (clock < 0 ? clock & CPUCLOCK_OF_THREAD : clock == CLOCK_THREAD_CPUTIME_ID)
+        missing = find(owner ? owner : call2(NR_gettid, 0, 0));
+    else if (owner == 0 || owner == usage_table.pid)
+        missing = find(0);
+    if (!missing)
+        return 0;
+    if (kind == CPUCLOCK_PROF)
+        return (micros(missing->usage.user) + micros(missing->usage.system)) * MICRO_NANOS;
+    if (kind == CPUCLOCK_VIRT)
+        return micros(missing->usage.user) * MICRO_NANOS;
+    return kind == CPUCLOCK_SCHED ? missing->clock_nanos : 0;
+}
+
+__attribute__((noinline)) static long read_processor_clock(int clock, struct time *time)
+{
+    long version, result;
+    do {
+        version = table_version();
+        result = call2(NR_clock_gettime, clock, (long)time);
+        if (result == 0)
+            add(time, missing_nanos(clock), SECOND_NANOS);
+    } while (version != table_version());
+    return result;
+}
+
+static long read_usage(int who, struct rusage *usage)
+{
+    long result = call2(NR_getrusage, who, (long)usage);
+    if (result != 0 || (who != RUSAGE_SELF && who != RUSAGE_THREAD))
+        return result;
+    const struct missing *missing = find(who == RUSAGE_THREAD ? call2(NR_gettid, 0, 0) : 0);
+    if (missing) {
+        add(&usage->user, micros(missing->usage.user), SECOND_MICROS);
+        add(&usage->system, micros(missing->usage.system), SECOND_MICROS);
+        if (usage->max_resident < missing->usage.max_resident)
+            usage->max_resident = missing->usage.max_resident;
+        for (int i = 0; i < RUSAGE_COUNTS; i++)
+            usage->counts[i] += missing->usage.counts[i];
+    }
+    return 0;
+}
+
+/* Rounds the sum to ticks. The sum of two rounded times could be one tick lower than the last result on the host. */
+static long read_ticks(struct ticks *ticks)
+{
+    struct rusage usage;
+    long result = call2(NR_times, (long)ticks, 0);
+    if (ticks && result != -EFAULT && find(0) && read_usage(RUSAGE_SELF, &usage) == 0) {
+        ticks->user = micros(usage.user) / TICK_MICROS;
+        ticks->system = micros(usage.system) / TICK_MICROS;
+    }
+    return result;
+}
+
+__attribute__((used)) static long usage_call(long first, long second, long nr)
+{
+    long version, result;
+    do {
+        version = table_version();
+        result = nr == NR_times ? read_ticks((struct ticks *)first) : read_usage((int)first, (struct rusage *)second);
+    } while (version != table_version());
+    return result;
+}
+
+/* Replaces the vdso's clock_gettime. */
+__attribute__((used, section(".entry.0clock"))) long clock_entry(int clock, struct time *time)
+{
+    if (clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID)
+        return read_processor_clock(clock, time);
+    return usage_table.vdso_clock_gettime(clock, time);
+}
+
+/* Replaces the syscall instruction of getrusage and times. Changes only the registers that this instruction changes. */
+__attribute__((naked, used, section(".entry.1call"))) void call_entry(void)
+{
+    __asm__("push %rbp\n\t"
+            "mov %rsp, %rbp\n\t"
+            "push %rdi\n\t"
+            "push %rsi\n\t"
+            "push %rdx\n\t"
+            "push %r8\n\t"
+            "push %r9\n\t"
+            "push %r10\n\t"
+            "and $-16, %rsp\n\t"
+            "mov %rax, %rdx\n\t"
+            "call usage_call\n\t"
+            "lea -48(%rbp), %rsp\n\t"
+            "pop %r10\n\t"
+            "pop %r9\n\t"
+            "pop %r8\n\t"
+            "pop %rdx\n\t"
+            "pop %rsi\n\t"
+            "pop %rdi\n\t"
+            "pop %rbp\n\t"
+            "ret");
+}

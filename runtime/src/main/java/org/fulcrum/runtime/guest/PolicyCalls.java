@@ -1,0 +1,36 @@
+package org.fulcrum.runtime.guest;
+
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.SyscallRule;
+
+/**
+ * Executes calls that change the scheduling policy of the program's threads. A body lacks the program's rights, such as
+ * CAP_SYS_NICE and RLIMIT_RTPRIO. So if this node's kernel refuses a call, the program comes home and makes it there.
+ */
+final class PolicyCalls {
+    private PolicyCalls() {}
+
+    /**
+     * Lets the courier, an extra thread of the body, make such a call. Only then does the runtime see the result.
+     *
+     * @param hostTid tid of the calling thread on this node
+     */
+    static void execute(BodyContext context, long notification, int hostTid, SyscallRule rule, long[] arguments) {
+        long[] withThread = arguments.clone();
+        if ((int) withThread[0] == 0) {
+            withThread[0] = context.threads().homeTidOf(hostTid);
+        }
+        context.body().tracer().post(() -> {
+            if (context.residency().isFrozen()) {
+                context.pendingCalls().answerRestart(hostTid, notification, -Errno.ERESTARTNOINTR);
+                return;
+            }
+            long result = context.body().callByCourier(rule.nr(), withThread);
+            if (result == -Errno.EPERM) {
+                context.returnForCall(hostTid, notification, rule.name());
+            } else {
+                context.notifications().answer(notification, result);
+            }
+        });
+    }
+}

@@ -1,0 +1,63 @@
+package org.fulcrum.runtime.linux;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.platform.Vma;
+
+/**
+ * A kind of mapping with code of Fulcrum that stays in a program. Such a mapping moves with the program's memory,
+ * because a thread may execute its code at the next move. Its methods must run on the tracer thread.
+ *
+ * @param marker text at the start of the mapping, by which every runtime finds it again
+ * @param bytes size of the mapping
+ */
+record CodeRegion(String marker, int bytes) {
+    private static final int PROT_READ_EXEC = Vma.READ | Vma.EXEC;
+    private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
+
+    /** Returns the address of the region that an earlier move has made, if it is among the mappings. */
+    OptionalLong find(TracedProcess process, List<Vma> mappings) {
+        return mappings.stream()
+                .filter(v -> v.length() == bytes
+                        && v.protection() == PROT_READ_EXEC
+                        && v.path().isEmpty())
+                .mapToLong(Vma::start)
+                .filter(start -> hasMarker(process, start))
+                .findFirst();
+    }
+
+    /**
+     * Maps a new region and returns its address.
+     *
+     * @param preferred address of the region if it is free; 0 lets the kernel choose
+     */
+    long create(TracedProcess process, long preferred) {
+        long region = process.callOrThrow(
+                process.leader(),
+                "mapping memory for code of Fulcrum",
+                Nr.MMAP,
+                preferred,
+                bytes,
+                PROT_READ_EXEC,
+                MAP_PRIVATE_ANONYMOUS,
+                -1,
+                0);
+        Parasite.write(process.pid(), region, markerBytes());
+        return region;
+    }
+
+    private boolean hasMarker(TracedProcess process, long start) {
+        try {
+            return Arrays.equals(markerBytes(), process.memory().read(process.pid(), start, marker.length()));
+        } catch (KernelException unreadable) {
+            return false;
+        }
+    }
+
+    private byte[] markerBytes() {
+        return marker.getBytes(StandardCharsets.US_ASCII);
+    }
+}

@@ -1,0 +1,180 @@
+package org.fulcrum.runtime.linux;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.platform.CLibrary;
+import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessUsage;
+import org.fulcrum.runtime.platform.Vma;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the C library of a program that comes home call the code of a {@link UsageTable}, so that the program's
+ * processor clocks continue (decision 18). Two things change, both in the program's private memory:
+ *
+ * <ul>
+ *   <li>The library's pointer to the vdso's clock_gettime points to the table's function.
+ *   <li>In getrusage and times, a jump replaces the first of the instructions {@code mov $nr, %eax; syscall}.
+ * </ul>
+ *
+ * <p>Confined to the tracer thread.
+ */
+final class UsageHooks {
+    private static final Logger LOG = LoggerFactory.getLogger(UsageHooks.class);
+
+    /** Max number of bytes that are searched at the end of a mapping. Linkers put the C library behind the program. */
+    private static final int MAX_SEARCH_BYTES = 16 << 20;
+
+    private static final byte MOV_EAX = (byte) 0xb8;
+    private static final byte CALL = (byte) 0xe8;
+    private static final byte JUMP = (byte) 0xe9;
+    private static final short SYSCALL = 0x050f;
+    private static final int MOV_BYTES = 5;
+    private static final int SITE_BYTES = MOV_BYTES + Registers.SYSCALL_INSTRUCTION_BYTES;
+
+    /** {@code lea -128(%rsp), %rsp}: the 128 bytes below the stack pointer belong to the calling function. */
+    private static final byte[] SKIP_RED_ZONE = {0x48, (byte) 0x8d, 0x64, 0x24, (byte) 0x80};
+
+    /** {@code lea 128(%rsp), %rsp}. */
+    private static final byte[] RESTORE_STACK = {0x48, (byte) 0x8d, (byte) 0xa4, 0x24, (byte) 0x80, 0, 0, 0};
+
+    private final TracedProcess process;
+    private final CLibrary library;
+
+    /** The instructions {@code mov $nr, %eax; syscall} at an address. */
+    private record CallSite(long address, int nr) {}
+
+    /**
+     * Finds the C library of a deputy. Must be called before the deputy receives the mappings of its body, which may
+     * lack the names of files.
+     */
+    UsageHooks(TracedProcess process, ProcessImage image) {
+        this.process = process;
+        library = CLibrary.of(process.mappings(), image.memoryMap().getFirst());
+    }
+
+    /**
+     * Lets the program's clocks include the usage that this node's kernel has not counted. The process must have its
+     * memory. A program that has no room for the table continues without it.
+     *
+     * @return the image with the registers with which the threads must resume
+     */
+    ProcessImage install(ProcessImage image, ProcessUsage missing) {
+        Optional<UsageTable> existing = UsageTable.find(process, image.mappings());
+        if (existing.isEmpty() && !missing.hasProcessorTime()) {
+            return image;
+        }
+        try {
+            List<Vma> current = process.mappings();
+            long vdsoFunction = process.vdso().function("__vdso_clock_gettime");
+            UsageTable table = existing.orElseGet(
+                    () -> UsageTable.create(process, library.nearbyAddress(current, UsageTable.BYTES), vdsoFunction));
+            table.enable(missing);
+            replacePointers(library.partsIn(current, false), vdsoFunction, table.clockEntry());
+            List<CallSite> sites = table.hasJumps() ? List.of() : redirectCalls(library.partsIn(current, true), table);
+            return image.withSignalsAndThreads(
+                    image.pending(),
+                    image.threads().stream()
+                            .map(t -> t.withRegisters(
+                                    outsideOf(sites, t.registers().replace(vdsoFunction, table.clockEntry()))))
+                            .toList());
+        } catch (KernelException refused) {
+            LOG.debug("the clocks of process {} lack its time on other nodes: {}", process.pid(), refused.getMessage());
+            return image;
+        }
+    }
+
+    /** Searches only changed pages, because a file cannot contain the address of the vdso. */
+    private void replacePointers(List<Vma> data, long from, long to) {
+        byte[] replacement = ByteBuffer.allocate(Long.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(to)
+                .array();
+        for (PageRun run : PageScan.changedPages(process.pid(), data, Map.of())) {
+            ByteBuffer words = readEnd(run.start(), run.end());
+            for (int i = 0; i < words.limit(); i += Long.BYTES) {
+                if (words.getLong(i) == from) {
+                    Parasite.write(process.pid(), run.end() - words.limit() + i, replacement);
+                }
+            }
+        }
+    }
+
+    private List<CallSite> redirectCalls(List<Vma> code, UsageTable table) {
+        List<CallSite> sites = code.stream()
+                .flatMap(v -> findCalls(v).stream())
+                .filter(site -> Math.abs(site.address() - table.callEntry()) < Integer.MAX_VALUE - UsageTable.BYTES)
+                .limit(UsageTable.MAX_JUMPS)
+                .toList();
+        for (int i = 0; i < sites.size(); i++) {
+            CallSite site = sites.get(i);
+            long jump = table.jump(i);
+            Parasite.write(process.pid(), jump, detour(site, jump, table.callEntry()));
+            ByteBuffer start = ByteBuffer.allocate(MOV_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+            putBranch(start, site.address(), JUMP, jump);
+            Parasite.write(process.pid(), site.address(), start.array());
+        }
+        return sites;
+    }
+
+    /** Returns code for the address {@code at}, which calls {@code entry} and then continues behind the site. */
+    private static byte[] detour(CallSite site, long at, long entry) {
+        ByteBuffer code = ByteBuffer.allocate(UsageTable.JUMP_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        code.put(MOV_EAX).putInt(site.nr()).put(SKIP_RED_ZONE);
+        putBranch(code, at, CALL, entry);
+        code.put(RESTORE_STACK);
+        putBranch(code, at, JUMP, site.address() + SITE_BYTES);
+        return code.array();
+    }
+
+    private List<CallSite> findCalls(Vma v) {
+        List<CallSite> sites = new ArrayList<>();
+        ByteBuffer code = readEnd(v.start(), v.end());
+        for (int i = 0; i + SITE_BYTES <= code.limit(); i++) {
+            if (code.get(i) == MOV_EAX && code.getShort(i + MOV_BYTES) == SYSCALL) {
+                int nr = code.getInt(i + 1);
+                if (nr == Nr.GETRUSAGE || nr == Nr.TIMES) {
+                    sites.add(new CallSite(v.end() - code.limit() + i, nr));
+                }
+            }
+        }
+        return sites;
+    }
+
+    /** Appends a call or a jump to code that will be at {@code start}. */
+    private static void putBranch(ByteBuffer code, long start, byte opcode, long target) {
+        code.put(opcode);
+        code.putInt(Math.toIntExact(target - (start + code.position() + Integer.BYTES)));
+    }
+
+    /** Moves a thread that is about to make the system call of a site back to the site's new jump. */
+    private static Registers outsideOf(List<CallSite> sites, Registers registers) {
+        Registers next = registers.copy();
+        if (next.origRax() >= 0 && Errno.isRestart(next.rax())) {
+            next.rewind();
+        }
+        for (CallSite site : sites) {
+            if (next.rip() == site.address() + MOV_BYTES && next.rax() == site.nr()) {
+                next.rip(site.address());
+                next.origRax(-1);
+                return next;
+            }
+        }
+        return registers;
+    }
+
+    private ByteBuffer readEnd(long start, long end) {
+        int length = (int) Math.min(end - start, MAX_SEARCH_BYTES);
+        return ByteBuffer.wrap(process.memory().read(process.pid(), end - length, length))
+                .order(ByteOrder.LITTLE_ENDIAN);
+    }
+}
