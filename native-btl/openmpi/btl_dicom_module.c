@@ -288,6 +288,18 @@ bool btl_dicom_push(void)
 	return more;
 }
 
+/*
+ * Returns the waiting endpoint behind a list item, or NULL. Takes the lock, because another thread may be appending an
+ * endpoint whose links are not set yet.
+ */
+static struct mca_btl_base_endpoint_t *next_waiting(opal_list_item_t *item)
+{
+	OPAL_THREAD_LOCK(&btl_dicom.lock);
+	item = opal_list_get_next(item);
+	OPAL_THREAD_UNLOCK(&btl_dicom.lock);
+	return item == opal_list_get_end(&btl_dicom.waiting) ? NULL : (struct mca_btl_base_endpoint_t *)item;
+}
+
 int btl_dicom_send_pending(void)
 {
 	struct mca_btl_base_endpoint_t *endpoint, *next;
@@ -295,10 +307,11 @@ int btl_dicom_send_pending(void)
 
 	if (opal_list_is_empty(&btl_dicom.waiting))
 		return 0;
-	OPAL_LIST_FOREACH_SAFE (endpoint, next, &btl_dicom.waiting, struct mca_btl_base_endpoint_t) {
+	for (endpoint = next_waiting(&btl_dicom.waiting.opal_list_sentinel); endpoint != NULL; endpoint = next) {
 		struct fragment *f;
 		int result;
 
+		next = next_waiting(&endpoint->super);
 		while ((f = send_first(endpoint, &result)) != NULL) {
 			bool ours = (f->base.des_flags & MCA_BTL_DES_FLAGS_BTL_OWNERSHIP) != 0;
 
