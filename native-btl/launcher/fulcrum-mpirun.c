@@ -27,7 +27,7 @@ struct setting {
 
 static const struct setting profile[] = {
     {"OMPI_MCA_pml", "ob1", "sends messages through a BTL component"},
-    {"OMPI_MCA_osc", "pt2pt", "uses messages for one-sided communication, not shared memory"},
+    {"OMPI_MCA_osc", "fulcrum,pt2pt", "uses messages for one-sided communication, not shared memory"},
     {"OMPI_MCA_mpi_yield_when_idle", "1", "lets waiting ranks leave the processor to other processes"},
     {"OMPI_MCA_hwloc_base_binding_policy", "none", "binds no rank to a processor, because ranks change nodes"},
     {"PMIX_MCA_gds", "hash", "sends job data to ranks by messages, not in a shared mapping"},

@@ -9,7 +9,7 @@ LIBRARIES := $(addprefix -L,$(shell mpicc --showme:libdirs)) -lopen-rte -lopen-p
 # A component exports only the names that Open MPI searches for.
 ALL_CFLAGS = $(CFLAGS) $(WARN) $(OPENMPI) -fPIC -fvisibility=hidden -shared -Wl,-z,defs
 
-COMPONENTS := mca_ras_fulcrum mca_odls_fulcrum mca_btl_dicom
+COMPONENTS := mca_ras_fulcrum mca_odls_fulcrum mca_btl_dicom mca_osc_fulcrum
 
 all: $(COMPONENTS:%=$(OUT)/openmpi/%.so)
 
@@ -22,6 +22,9 @@ $(OUT)/openmpi/mca_btl_dicom.so: btl_dicom_component.c btl_dicom_module.c btl_di
 		btl_dicom.h mpi_version.h $(DICOM) \
 		$(wildcard ../dicom/*.h) Makefile | $(OUT)/openmpi
 	$(CC) $(ALL_CFLAGS) -mcx16 -o $@ $(filter %.c,$^) $(LIBRARIES)
+
+$(OUT)/openmpi/mca_osc_fulcrum.so: $(wildcard osc_fulcrum*.[ch]) Makefile | $(OUT)/openmpi
+	$(CC) $(ALL_CFLAGS) -mcx16 -pthread -o $@ $(filter %.c,$^) $(LIBRARIES) -lmpi
 
 $(OUT)/openmpi/mca_ras_fulcrum.so: best_nodes.c best_nodes.h ../self/conversation.c ../self/conversation.h
 

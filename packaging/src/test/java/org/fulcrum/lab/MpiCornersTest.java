@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MpiCornersTest {
     private static final long SEED = 20_261_203;
+    private static final int MOVES_WITH_WINDOWS = 8;
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     private final MpiLab mpi;
@@ -94,6 +95,24 @@ class MpiCornersTest {
         Files.writeString(endFile, "");
         CommandResult result = job.end();
         assertEquals((testCase + ": errors=0\n").repeat(ranks), result.requireSuccess());
+    }
+
+    /** The program uses {@code MPI_THREAD_MULTIPLE}, which Open MPI's own component {@code pt2pt} refuses. */
+    @Test
+    void severalThreadsUseWindowsWhileRanksAreMoved() throws IOException {
+        Path endFile = lab.stateDirectory().resolve("threads");
+        Path readyFile = lab.stateDirectory().resolve("threads.ready");
+        Files.deleteIfExists(endFile);
+        Files.deleteIfExists(readyFile);
+        MpiJob job = startJob(NODES, "corners", "corners", "threads", endFile.toString());
+        mpi.until(
+                "the threads of all ranks are running",
+                () -> job.hasEnded() || (Files.exists(readyFile) && job.ranks().size() == 2));
+        job.moveRandomly(SEED, MOVES_WITH_WINDOWS);
+        Files.writeString(endFile, "");
+        assertEquals("threads: errors=0\n".repeat(2), job.end().requireSuccess());
+        assertEquals(List.of(), job.failures());
+        assertEquals(2, job.moves().size(), () -> "not all ranks were moved: " + job.moves());
     }
 
     @ParameterizedTest

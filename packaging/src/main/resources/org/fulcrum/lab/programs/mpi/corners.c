@@ -2,11 +2,15 @@
  * corners: tests what MPI jobs do apart from sending and receiving. The program runs until a file exists, so that there
  * is enough time to move the ranks.
  *
- *   corners put FILE     each rank writes into the memory of the next rank (MPI_Put), which checks the data
- *   corners spawn FILE   the ranks start one more rank (MPI_Comm_spawn) and compute sums together with it
- *   corners abort FILE   the last rank ends the job with status 3 (MPI_Abort) as soon as the file exists
+ *   corners put FILE       each rank writes into the memory of the next rank (MPI_Put), which checks the data
+ *   corners threads FILE   several threads per rank use windows at the same time (MPI_THREAD_MULTIPLE); rank 0 creates
+ *                          FILE.ready when the threads start
+ *   corners spawn FILE     the ranks start one more rank (MPI_Comm_spawn) and compute sums together with it
+ *   corners abort FILE     the last rank ends the job with status 3 (MPI_Abort) as soon as the file exists
  */
+#include <limits.h>
 #include <mpi.h>
+#include <pthread.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -49,6 +53,230 @@ static long put(const char *file)
 	MPI_Win_free(&window);
 	return errors;
 }
+
+/* --- Windows that several threads use ----------------------------------------------------------------------------- */
+
+/* LARGE_WORDS is more than fits into one message. Several threads per rank share the window with the counters. */
+enum { LARGE_WORDS = 20000, COUNTING_THREADS = 3 };
+
+/* Places in the window with the counters. */
+enum { TICKET, SWAPPED, ADDED, COUNTER_WORDS = ADDED + LARGE_WORDS };
+
+/* A thread. It has its own communicator, and runs the same number of rounds on all ranks. */
+struct worker {
+	void (*work)(struct worker *);
+	pthread_t thread;
+	const char *file;
+	MPI_Comm all;
+	int rank, ranks, next, previous;
+	MPI_Win counters;
+	long rounds, errors;
+	long ticket_sum, swaps;
+};
+
+/* Ends a round. Each thread runs at least one round. */
+static bool has_next_round(struct worker *w)
+{
+	w->rounds++;
+	return should_continue(w->all, w->file);
+}
+
+static void fill(long *words, int count, long first)
+{
+	for (int i = 0; i < count; i++)
+		words[i] = first + i;
+}
+
+static long count_wrong(const long *words, int count, long first)
+{
+	long wrong = 0;
+
+	for (int i = 0; i < count; i++)
+		wrong += words[i] != first + i;
+	return wrong;
+}
+
+/* Puts into every second word of the next rank, and gets the data back. Creates a new window in each round. */
+static void use_fences(struct worker *w)
+{
+	static long own[2 * WORDS], out[WORDS], back[2 * WORDS];
+	MPI_Datatype every_second;
+	MPI_Win window;
+
+	MPI_Type_vector(WORDS, 1, 2, MPI_LONG, &every_second);
+	MPI_Type_commit(&every_second);
+	do {
+		MPI_Win_create(own, sizeof own, sizeof *own, MPI_INFO_NULL, w->all, &window);
+		fill(out, WORDS, w->rounds + w->rank);
+		MPI_Win_fence(MPI_MODE_NOPRECEDE, window);
+		MPI_Put(out, WORDS, MPI_LONG, w->next, 1, 1, every_second, window);
+		MPI_Win_fence(0, window);
+		MPI_Get(back, 1, every_second, w->next, 1, 1, every_second, window);
+		MPI_Win_fence(MPI_MODE_NOSUCCEED, window);
+		for (int i = 0; i < WORDS; i++) {
+			w->errors += own[2 * i] != 0 || own[2 * i + 1] != w->rounds + w->previous + i;
+			w->errors += back[2 * i] != out[i] || back[2 * i + 1] != 0;
+		}
+		MPI_Win_free(&window);
+	} while (has_next_round(w));
+	MPI_Type_free(&every_second);
+}
+
+/* Puts into the next rank with MPI_Win_post, MPI_Win_start, MPI_Win_complete and MPI_Win_wait. */
+static void use_groups(struct worker *w)
+{
+	static long out[LARGE_WORDS];
+	MPI_Group all, origins, targets;
+	MPI_Win window;
+	long *own;
+
+	MPI_Comm_group(w->all, &all);
+	MPI_Group_incl(all, 1, &w->previous, &origins);
+	MPI_Group_incl(all, 1, &w->next, &targets);
+	MPI_Win_allocate(sizeof out, sizeof *own, MPI_INFO_NULL, w->all, &own, &window);
+	do {
+		fill(out, LARGE_WORDS, w->rounds + w->rank);
+		MPI_Win_post(origins, 0, window);
+		MPI_Win_start(targets, 0, window);
+		MPI_Put(out, LARGE_WORDS, MPI_LONG, w->next, 0, LARGE_WORDS, MPI_LONG, window);
+		MPI_Win_complete(window);
+		MPI_Win_wait(window);
+		w->errors += count_wrong(own, LARGE_WORDS, w->rounds + w->previous);
+	} while (has_next_round(w));
+	MPI_Win_free(&window);
+	MPI_Group_free(&targets);
+	MPI_Group_free(&origins);
+	MPI_Group_free(&all);
+}
+
+/* All ranks increment the words of rank 0 in a dynamic window, by get and put. Only the lock makes this correct. */
+static void use_locks(struct worker *w)
+{
+	static long own[LARGE_WORDS], copy[LARGE_WORDS];
+	MPI_Request request;
+	MPI_Aint address;
+	MPI_Win window;
+
+	fill(own, LARGE_WORDS, 0);
+	MPI_Win_create_dynamic(MPI_INFO_NULL, w->all, &window);
+	MPI_Win_attach(window, own, sizeof own);
+	MPI_Get_address(own, &address);
+	MPI_Bcast(&address, 1, MPI_AINT, 0, w->all);
+	do {
+		MPI_Win_lock(MPI_LOCK_EXCLUSIVE, 0, 0, window);
+		MPI_Rget(copy, LARGE_WORDS, MPI_LONG, 0, address, LARGE_WORDS, MPI_LONG, window, &request);
+		MPI_Wait(&request, MPI_STATUS_IGNORE);
+		w->errors += count_wrong(copy, LARGE_WORDS, copy[0]);
+		fill(copy, LARGE_WORDS, copy[0] + 1);
+		MPI_Put(copy, LARGE_WORDS, MPI_LONG, 0, address, LARGE_WORDS, MPI_LONG, window);
+		MPI_Win_unlock(0, window);
+	} while (has_next_round(w));
+	MPI_Barrier(w->all);
+	MPI_Win_lock(MPI_LOCK_SHARED, 0, 0, window);
+	MPI_Get(copy, LARGE_WORDS, MPI_LONG, 0, address, LARGE_WORDS, MPI_LONG, window);
+	MPI_Win_unlock(0, window);
+	w->errors += count_wrong(copy, LARGE_WORDS, w->rounds * w->ranks);
+	MPI_Barrier(w->all);
+	MPI_Win_detach(window, own);
+	MPI_Win_free(&window);
+}
+
+/* Changes the counters of all ranks with atomic operations. check_counters checks the totals. */
+static void use_atomics(struct worker *w)
+{
+	static const long one = 1;
+	long addends[LARGE_WORDS], ticket, seen, incremented, replaced;
+
+	fill(addends, LARGE_WORDS, 0);
+	do {
+		for (int target = 0; target < w->ranks; target++) {
+			MPI_Accumulate(addends, LARGE_WORDS, MPI_LONG, target, ADDED, LARGE_WORDS, MPI_LONG, MPI_SUM,
+				       w->counters);
+			MPI_Fetch_and_op(&one, &ticket, MPI_LONG, target, TICKET, MPI_SUM, w->counters);
+			MPI_Fetch_and_op(NULL, &seen, MPI_LONG, target, SWAPPED, MPI_NO_OP, w->counters);
+			MPI_Win_flush_local(target, w->counters);
+			incremented = seen + 1;
+			MPI_Compare_and_swap(&incremented, &seen, &replaced, MPI_LONG, target, SWAPPED, w->counters);
+			MPI_Win_flush(target, w->counters);
+			w->ticket_sum += ticket;
+			w->swaps += replaced == seen;
+		}
+	} while (has_next_round(w));
+}
+
+/* Returns the number of wrong counters. The sum of the tickets shows whether each ticket was drawn exactly once. */
+static long check_counters(const struct worker *workers, const long *counters)
+{
+	long visits = 0, sums[2] = {0, -counters[SWAPPED]}, errors;
+	int ranks = workers[0].ranks;
+
+	for (int i = 0; i < COUNTING_THREADS; i++) {
+		visits += workers[i].rounds * ranks;
+		sums[0] += workers[i].ticket_sum;
+		sums[1] += workers[i].swaps;
+	}
+	MPI_Allreduce(MPI_IN_PLACE, sums, 2, MPI_LONG, MPI_SUM, MPI_COMM_WORLD);
+	errors = (counters[TICKET] != visits) + (counters[SWAPPED] == 0);
+	errors += (sums[0] != visits * (visits - 1) / 2 * ranks) + (sums[1] != 0);
+	for (int i = 0; i < LARGE_WORDS; i++)
+		errors += counters[ADDED + i] != visits * i;
+	return errors;
+}
+
+static void *run_worker(void *worker)
+{
+	((struct worker *)worker)->work(worker);
+	return NULL;
+}
+
+static void report_ready(const char *file)
+{
+	char path[PATH_MAX];
+	FILE *ready;
+
+	snprintf(path, sizeof path, "%s.ready", file);
+	ready = fopen(path, "w");
+	if (ready == NULL || fclose(ready) != 0)
+		MPI_Abort(MPI_COMM_WORLD, STATUS_BAD_ARGUMENTS);
+}
+
+static long threads(const char *file)
+{
+	static long counters[COUNTER_WORDS];
+	void (*const other_work[])(struct worker *) = {use_fences, use_groups, use_locks};
+	enum { THREADS = COUNTING_THREADS + sizeof other_work / sizeof *other_work };
+	struct worker common = {.file = file}, workers[THREADS];
+	long errors = 0;
+
+	MPI_Comm_rank(MPI_COMM_WORLD, &common.rank);
+	MPI_Comm_size(MPI_COMM_WORLD, &common.ranks);
+	common.next = (common.rank + 1) % common.ranks;
+	common.previous = (common.rank + common.ranks - 1) % common.ranks;
+	MPI_Win_create(counters, sizeof counters, sizeof *counters, MPI_INFO_NULL, MPI_COMM_WORLD, &common.counters);
+	MPI_Win_lock_all(0, common.counters);
+	for (int i = 0; i < THREADS; i++) {
+		workers[i] = common;
+		workers[i].work = i < COUNTING_THREADS ? use_atomics : other_work[i - COUNTING_THREADS];
+		MPI_Comm_dup(MPI_COMM_WORLD, &workers[i].all);
+	}
+	for (int i = 0; i < THREADS; i++) {
+		if (pthread_create(&workers[i].thread, NULL, run_worker, &workers[i]) != 0)
+			MPI_Abort(MPI_COMM_WORLD, EXIT_FAILURE);
+	}
+	if (common.rank == 0)
+		report_ready(file);
+	for (int i = 0; i < THREADS; i++)
+		pthread_join(workers[i].thread, NULL);
+	for (int i = 0; i < THREADS; i++) {
+		errors += workers[i].errors;
+		MPI_Comm_free(&workers[i].all);
+	}
+	MPI_Win_unlock_all(common.counters);
+	MPI_Win_free(&common.counters);
+	return errors + check_counters(workers, counters);
+}
+
+/* --- Ranks that start late or end early --------------------------------------------------------------------------- */
 
 /* All ranks, including the one that was started later, repeatedly add up their rank numbers. */
 static long sum(MPI_Comm others, bool is_late, const char *file)
@@ -97,13 +325,23 @@ static long abort_job(const char *file)
 int main(int argc, char **argv)
 {
 	long errors;
-	int rank;
+	int rank, level;
 
 	if (argc != 3)
 		return STATUS_BAD_ARGUMENTS;
-	MPI_Init(&argc, &argv);
+	if (strcmp(argv[1], "threads") == 0)
+		MPI_Init_thread(&argc, &argv, MPI_THREAD_MULTIPLE, &level);
+	else
+		MPI_Init(&argc, &argv);
 	MPI_Comm_rank(MPI_COMM_WORLD, &rank);
-	errors = strcmp(argv[1], "put") == 0 ? put(argv[2]) : strcmp(argv[1], "spawn") == 0 ? spawn(argv) : abort_job(argv[2]);
+	if (strcmp(argv[1], "put") == 0)
+		errors = put(argv[2]);
+	else if (strcmp(argv[1], "threads") == 0)
+		errors = threads(argv[2]);
+	else if (strcmp(argv[1], "spawn") == 0)
+		errors = spawn(argv);
+	else
+		errors = abort_job(argv[2]);
 	printf("%s: errors=%ld\n", argv[1], errors);
 	MPI_Finalize();
 	return errors == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
