@@ -41,7 +41,7 @@ class MovedProcessInfoTest {
         home = LabNode.of(lab, "n1");
     }
 
-    /** The program uses 3 of its 4 s on n2, and reaches its limit on the last node. */
+    /** The program uses 3 of its 4 s on n2. It then comes home twice, and reaches its limit on the last node. */
     @ParameterizedTest
     @CsvSource({"n3, -pie", "n1, -pie", "n1, -static"})
     void processorTimeIncludesTheTimeOnAllNodes(String lastNode, String linking) throws IOException {
@@ -53,7 +53,9 @@ class MovedProcessInfoTest {
             String directory = Programs.DIRECTORY + "/" + name + "/";
             String usedFile = directory + "used-" + part;
             Waits.until(usedFile, TIMEOUT, () -> Files.exists(home.file(usedFile)));
-            move(pid, part == 1 ? "n2" : lastNode);
+            for (String node : part == 1 ? List.of("n2") : List.of("n1", "n2", "n1", "n2", lastNode)) {
+                move(pid, node);
+            }
             Files.createFile(home.file(directory + "moved-" + part));
         }
         String output = run.finish().output();

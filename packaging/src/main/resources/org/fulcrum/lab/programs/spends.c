@@ -80,8 +80,10 @@ static void use_processor(double until)
 static void await_move(const char *used_file, const char *moved_file)
 {
 	fclose(fopen(used_file, "w"));
-	while (access(moved_file, F_OK) != 0)
+	while (access(moved_file, F_OK) != 0) {
+		check_clocks();
 		usleep(10000);
+	}
 	check_clocks();
 }
 

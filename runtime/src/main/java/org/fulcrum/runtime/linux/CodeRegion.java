@@ -18,15 +18,23 @@ record CodeRegion(String marker, int bytes) {
     private static final int PROT_READ_EXEC = Vma.READ | Vma.EXEC;
     private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
 
-    /** Returns the address of the region that an earlier move has made, if it is among the mappings. */
+    /**
+     * Returns the address of the region that an earlier move has made, if it is among the mappings. The region may
+     * consist of several mappings: the kernel does not always merge them again after a part has received pages.
+     */
     OptionalLong find(TracedProcess process, List<Vma> mappings) {
-        return mappings.stream()
-                .filter(v -> v.length() == bytes
-                        && v.protection() == PROT_READ_EXEC
-                        && v.path().isEmpty())
-                .mapToLong(Vma::start)
-                .filter(start -> hasMarker(process, start))
-                .findFirst();
+        long start = 0;
+        long end = 0;
+        for (Vma v : mappings.reversed()) {
+            if (v.protection() == PROT_READ_EXEC && v.path().isEmpty()) {
+                end = v.end() == start ? end : v.end();
+                start = v.start();
+                if (end - start >= bytes && hasMarker(process, start)) {
+                    return OptionalLong.of(start);
+                }
+            }
+        }
+        return OptionalLong.empty();
     }
 
     /**
