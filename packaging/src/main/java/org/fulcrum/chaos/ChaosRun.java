@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.regex.Pattern;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.MoveStorm;
 import org.fulcrum.lab.ProgramRun;
@@ -15,6 +16,7 @@ import org.fulcrum.lab.Programs;
 
 /** One chaos run: starts programs, moves them, and compares their results. */
 final class ChaosRun {
+    private static final Pattern LOSS = Pattern.compile(" is lost; it was on (\\w+):");
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration MAX_PAUSE = Duration.ofMillis(250);
     private static final long PROGRESS_MILLIS = 10_000;
@@ -121,10 +123,12 @@ final class ChaosRun {
                 && chaosLab.logOf(home, pid).contains("it is unknown whether the call was executed");
     }
 
-    private static Optional<String> hostOfLost(LabNode home, int pid) {
-        return home.process(home.name(), pid)
-                .filter(p -> p.get("residency").getAsString().equals("LOST"))
-                .map(p -> p.get("node").getAsString());
+    /** Reads the log, because a home node forgets its lost programs if its runtime is killed. */
+    private Optional<String> hostOfLost(LabNode home, int pid) {
+        return LOSS.matcher(chaosLab.logOf(home, pid))
+                .results()
+                .map(loss -> loss.group(1))
+                .findFirst();
     }
 
     private boolean wasKilledSince(String node, Map<String, Integer> killsBefore) {
