@@ -255,8 +255,8 @@ __attribute__((naked, used, section(".entry.6trap"))) void trap_entry(void)
 /*
  * Finishes a transfer that a move has interrupted, for example a write. The thread repeats the call for the remaining
  * bytes. The program then gets the result of the whole transfer. The runtime copies this code into the program's own
- * memory, followed by the arguments of the call (linux/InterruptedTransfers.java). The copy moves together with the program.
- * The code changes only the registers that a system call changes.
+ * memory, followed by the arguments of the call (linux/InterruptedTransfers.java). The copy moves together with the
+ * program. The code changes only the registers that a system call changes.
  */
 __attribute__((naked, used, section(".entry.7rest"))) void rest_entry(void)
 {

@@ -1,8 +1,8 @@
 /*
  * Uses processor time, and checks that no clock of this time ever goes back.
  *
- *   spends limit     uses time up to a limit, in three parts. After each part, the program creates a file. It then waits
- *                    for another file, which the test creates after a move
+ *   spends limit     uses time up to a limit, in three parts. After each part, the program creates a file. It then
+ *                    waits for another file, which the test creates after a move
  *   spends threads   uses time in several threads until its input ends
  */
 #define _GNU_SOURCE
