@@ -122,6 +122,8 @@ final class BodyConstruction {
     }
 
     private void createBody(Wire.Prepare p) throws IOException {
+        // Must come first: the clocks of the body are behind those at home by the time until this line.
+        Clocks.Reading offsets = Clocks.offsetsFor(new Clocks.Reading(p.monotonicNanos(), p.bootNanos()));
         if (mail != null || !new ProcessKey(p.home(), p.pid()).equals(key()) || p.uid() != admitted.uid()) {
             throw new IOException(
                     "this node has admitted only one body, for process " + key() + " of user " + admitted.uid());
@@ -132,7 +134,6 @@ final class BodyConstruction {
         userFiles = new UserFiles(host.hashes(), users.forFiles(user));
         GuestGroup newGroup = host.groups().create(admitted.bytes());
         group = newGroup;
-        Clocks.Reading offsets = Clocks.offsetsFor(new Clocks.Reading(p.monotonicNanos(), p.bootNanos()));
         body = Body.create(
                 host.vesselProgram(),
                 new Vessel.BodySpec(
