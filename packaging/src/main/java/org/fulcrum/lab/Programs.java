@@ -56,6 +56,9 @@ public final class Programs {
     /** The JDK that runs this class. The default Java of a machine may be another version without a compiler. */
     private static final String OWN_JDK = System.getProperty("java.home");
 
+    /** Java asks the processor itself. So it must be told not to use what the lab's virtual machine lacks. */
+    private static final String JAVA_OPTIONS = " -Xmx256m -XX:UseAVX=1 -XX:-UseBMI2Instructions -XX:-UseSHA ";
+
     /**
      * A program for the tests.
      *
@@ -96,10 +99,14 @@ public final class Programs {
             new Program("ticks", "$UNTIL | $START ../ticks", Start.RUN),
             new Program("spends", "$UNTIL | $START ../spends threads", Start.RUN),
             new Program("node", "$UNTIL | $START node ../events.js ../words.txt", Start.RUN),
-            new Program("java", "$UNTIL | $START java -Xmx256m -XX:+UseG1GC -cp .. Churn ../words.txt", Start.RUN),
+            new Program(
+                    "java",
+                    "$UNTIL | $START java" + JAVA_OPTIONS + "-XX:+UseG1GC -cp .. Churn ../words.txt",
+                    Start.RUN),
             new Program(
                     "own-java",
-                    "$UNTIL | $START " + OWN_JDK + "/bin/java -Xmx256m -XX:+UseZGC ../Churn.java ../words.txt",
+                    "$UNTIL | $START " + OWN_JDK + "/bin/java" + JAVA_OPTIONS
+                            + "-XX:+UseZGC ../Churn.java ../words.txt",
                     Start.RUN),
             new Program(
                     "signals",

@@ -20,6 +20,7 @@
 #define LIMIT 4
 #define CLOCKS 8
 #define THREADS 2
+#define MIN_ROUNDS 400
 
 static const char *const names[CLOCKS] = {"process", "thread", "process by its pid", "thread by its tid", "getrusage", "getrusage of the thread", "times", "user time"};
 static _Thread_local double last[CLOCKS];
@@ -129,7 +130,7 @@ static void spend_to_limit(void)
 /* Spends much of its time in the calls that read the clocks, so that moves often stop it there. */
 static void *spend(void *unused)
 {
-	while (!input_ended) {
+	for (int round = 0; round < MIN_ROUNDS || !input_ended; round++) {
 		for (volatile int i = 0; i < 500000; i++)
 			;
 		for (int i = 0; i < 5; i++)
