@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests programs on nodes with different processors. Node n2 pretends to lack AVX2 and BMI2. The processor of this
@@ -128,6 +130,23 @@ class ProcessorsTest {
         JsonObject moved = home.migrate(pid, "n2");
         assertTrue(moved.get("ok").getAsBoolean(), moved::toString);
         assertOutput("avx2 0 bmi2 0 x", run);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-Xmx64m, cpu-features, BLOCKER", "-XX:UseAVX=1, cpu-held, WARNING"})
+    void javaIsPortableOnlyIfItsOptionsRestrictIt(String option, String code, String severity) throws Exception {
+        Files.writeString(home.file("/tmp/Waits.java"), """
+                void main() {
+                    IO.println(ProcessHandle.current().pid());
+                    IO.readln();
+                }
+                """);
+        String java = System.getProperty("java.home") + "/bin/java";
+        Process program = lab.startCommand("n1", "fulcrum", "run", "--", java, option, "/tmp/Waits.java");
+        JsonObject verdict = home.explain(Integer.parseInt(program.inputReader().readLine()), "n2");
+        assertTrue(hasReason(verdict, code, severity), verdict::toString);
+        program.getOutputStream().close();
+        assertEquals(0, program.waitFor());
     }
 
     private static void assertOutput(String features, ProgramRun run) {

@@ -111,8 +111,8 @@ final class Admission {
                     cpu.mismatchAllowed()
                             ? Finding.CPU_FEATURES.warning(text + "the order allows the move anyway")
                             : Finding.CPU_FEATURES.blocker(
-                                    text + "start it with `fulcrum run --portable`, or accept the risk with `fulcrum"
-                                            + " migrate --allow-cpu-mismatch`"));
+                                    text + "start it with `fulcrum run --portable` (Java also needs -XX:UseAVX), or"
+                                            + " accept the risk with `fulcrum migrate --allow-cpu-mismatch`"));
         }
         List<String> withheld = missingFeatures(cpu.withheld());
         if (!withheld.isEmpty()) {

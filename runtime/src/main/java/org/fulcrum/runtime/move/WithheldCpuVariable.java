@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.move;
 
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.linux.ProcFs;
 
@@ -13,6 +13,9 @@ import org.fulcrum.runtime.linux.ProcFs;
 public final class WithheldCpuVariable {
     /** Name of the environment variable. */
     public static final String NAME = "FULCRUM_CPU_WITHOUT";
+
+    /** A user who has given this option to Java has chosen its processor features. */
+    private static final String JAVA_OPTION = "-XX:UseAVX=";
 
     private WithheldCpuVariable() {}
 
@@ -28,8 +31,17 @@ public final class WithheldCpuVariable {
 
     /** Returns the features that a process at home is kept from using. */
     static CpuFeatures read(int pid) {
-        return Optional.ofNullable(ProcFs.environment(pid).get(NAME))
-                .map(WithheldCpuVariable::parse)
-                .orElse(CpuFeatures.NONE);
+        Map<String, String> environment = ProcFs.environment(pid);
+        String withheld = environment.get(NAME);
+        return withheld == null || isUnrestrictedJava(pid, environment) ? CpuFeatures.NONE : parse(withheld);
+    }
+
+    /** Java ignores the variables, and compiles code for all features of its processor unless options prevent this. */
+    private static boolean isUnrestrictedJava(int pid, Map<String, String> environment) {
+        String maps = ProcFs.text(pid, "maps").orElse("");
+        // Java's launchers have libjli.so from their start, and load libjvm.so later.
+        return (maps.contains("/libjli.so") || maps.contains("/libjvm.so"))
+                && !ProcFs.text(pid, "cmdline").orElse("").contains(JAVA_OPTION)
+                && environment.values().stream().noneMatch(value -> value.contains(JAVA_OPTION));
     }
 }
