@@ -31,6 +31,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MovedProcessInfoTest {
+    /** Option with which gcc links a program with musl. */
+    private static final String MUSL = "-specs=/usr/lib/x86_64-linux-musl/musl-gcc.specs";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Lab lab;
@@ -43,10 +46,10 @@ class MovedProcessInfoTest {
 
     /** The program uses 3 of its 4 s on n2. It then comes home twice, and reaches its limit on the last node. */
     @ParameterizedTest
-    @CsvSource({"n3, -pie", "n1, -pie", "n1, -static"})
+    @CsvSource({"n3, -pie", "n1, -pie", "n1, -static", "n1, -pie " + MUSL, "n1, -static " + MUSL})
     void processorTimeIncludesTheTimeOnAllNodes(String lastNode, String linking) throws IOException {
-        Programs.compile(home, "spends", linking);
-        String name = "spending-" + lastNode + linking;
+        Programs.compile(home, "spends", linking.split(" "));
+        String name = "spending-" + lastNode + linking.replaceAll("\\W+", "-");
         ProgramRun run = new ProgramRun(lab, home, name, "$START ../spends limit", ProgramRun.Start.RUN);
         int pid = run.pid(TIMEOUT);
         for (int part = 1; part <= 2; part++) {
@@ -226,6 +229,43 @@ class MovedProcessInfoTest {
                 assertEquals(expected, ask(program, step.equals("on") ? '1' : '0'));
             }
         }
+        program.getOutputStream().close();
+        assertEquals(0, program.waitFor());
+    }
+
+    /** A host whose runtime may not raise limits cannot lock root's new mappings, and passes the setting on. */
+    @Test
+    void lockingOfNewMappingsByRootLastsUntilItIsEnded() throws Exception {
+        Process program = lab.startCommand("n1", "fulcrum", "run", "--", Programs.compile(home, "settings"), "root");
+        int pid = Integer.parseInt(program.inputReader().readLine());
+        String off = ask(program, '?');
+        String on = ask(program, '1');
+        assertTrue(on.contains("future 1"), on);
+        move(pid, "n2");
+        move(pid, "n1");
+        assertEquals(on, ask(program, '?'));
+        move(pid, "n2");
+        assertEquals(off, ask(program, '0'));
+        move(pid, "n1");
+        assertEquals(off, ask(program, '?'));
+        program.getOutputStream().close();
+        assertEquals(0, program.waitFor());
+    }
+
+    /** Kernels before 6.3 lack PR_SET_MDWE. There the program has no restriction, and must move. */
+    @Test
+    void programThatForbidsNewCodeStaysWithTheReason() throws Exception {
+        String source = """
+                import ctypes, os, sys
+                restricted = ctypes.CDLL(None).prctl(65, 1, 0, 0, 0) == 0
+                print(os.getpid(), restricted, sep="\\n", flush=True)
+                sys.stdin.read()
+                """;
+        Process program = lab.startCommand("n1", "fulcrum", "run", "--", "/usr/bin/python3", "-c", source);
+        int pid = Integer.parseInt(program.inputReader().readLine());
+        boolean restricted = Boolean.parseBoolean(program.inputReader().readLine());
+        String answer = home.migrate(pid, "n2").toString();
+        assertTrue(answer.contains(restricted ? "PR_SET_MDWE" : "moved from n1 to n2"), answer);
         program.getOutputStream().close();
         assertEquals(0, program.waitFor());
     }

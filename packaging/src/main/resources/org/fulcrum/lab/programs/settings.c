@@ -1,6 +1,6 @@
 /*
  * Turns settings of its process on and off, as the characters of its input say: '1' on, '0' off. After each character,
- * the program prints which settings have an effect.
+ * the program prints which settings have an effect. With an argument, the program keeps the rights of root.
  */
 #define _GNU_SOURCE
 #include <sched.h>
@@ -65,16 +65,19 @@ static void report(void)
 	munmap(page, PAGE);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
 	const struct rlimit limit = {LOCKED_BYTES, LOCKED_BYTES};
 	int command;
 
+	(void)argv;
 	memory = map_page();
 	signal(SIGPROF, count);
 	signal(SIGVTALRM, count);
 	/* A user with a small limit can lock memory on every host, even if its runtime may not raise limits. */
-	if (setrlimit(RLIMIT_MEMLOCK, &limit) || setuid(65534) || sched_getaffinity(0, sizeof all_processors, &all_processors))
+	if (argc == 1 && (setrlimit(RLIMIT_MEMLOCK, &limit) || setuid(65534)))
+		return 1;
+	if (sched_getaffinity(0, sizeof all_processors, &all_processors))
 		return 1;
 	printf("%d\n", getpid());
 	fflush(stdout);

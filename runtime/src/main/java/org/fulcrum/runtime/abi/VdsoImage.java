@@ -127,6 +127,6 @@ public final class VdsoImage {
 
     /** Writes {@code mov $nr, %eax; syscall; ret}. A call that does not exist fails with ENOSYS. */
     private static void call(ByteBuffer code, int nr) {
-        code.put((byte) 0xb8).putInt(nr).put((byte) 0x0f).put((byte) 0x05).put((byte) 0xc3);
+        code.put(Opcodes.MOV_EAX).putInt(nr).putShort(Opcodes.SYSCALL).put((byte) 0xc3);
     }
 }

@@ -9,11 +9,11 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.FrameStream;
-import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.SleepTimes;
+import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
-import org.fulcrum.runtime.wire.Wire;
+import org.fulcrum.runtime.wire.ImageCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ final class BodyCapture {
     private final GuestBodies host;
     private final HostedBody residency;
     private final AtomicReference<@Nullable FrameStream> pages = new AtomicReference<>();
-    private volatile Wire.@Nullable CapturedProcess lastCapture;
+    private volatile @Nullable CapturedProcess lastCapture;
     private volatile boolean stopped;
     private volatile boolean capturedSinceStop;
 
@@ -40,7 +40,7 @@ final class BodyCapture {
      * Stores the image from which the body was built. The next image gets the same number of scratch slots, which are
      * the memory areas of the deputy's mirrors.
      */
-    void storeBuiltImage(Wire.CapturedProcess image) {
+    void storeBuiltImage(CapturedProcess image) {
         lastCapture = image;
     }
 
@@ -64,22 +64,21 @@ final class BodyCapture {
             throw new IOException("the process ended");
         }
         pendingCalls.startNanos().forEach(sleeps::setWaitStart);
-        Wire.CapturedProcess previous = lastCapture;
+        CapturedProcess previous = lastCapture;
         GuestMail mail = session.mail();
         int slots = previous == null ? 0 : previous.image().scratchSlots();
         var image = mail.imageForMove(
                 body.capture(slots, sleeps, pendingCalls.takeInterruptedTransfers(), pendingCalls.socketTimeouts()));
         mail.seal(); // must precede the page scan: senders no longer write to a sealed mailbox
         Map<Vma, Long> wholeMappings = host.wholeMappings(image.mappings(), missing);
-        Wire.CapturedProcess capture = new Wire.CapturedProcess(
+        CapturedProcess capture = new CapturedProcess(
                 image,
                 body.changedPages(image, wholeMappings),
                 List.copyOf(wholeMappings.keySet()),
-                session.usage().usageForMove(),
-                ProcFs.allowsHugePages(body.localPid()));
+                session.usage().usageForMove());
         lastCapture = capture;
         capturedSinceStop = true;
-        command.answer(Frames.IMAGE, Wire.capturedProcess(capture));
+        command.answer(Frames.IMAGE, ImageCodec.capturedProcess(capture));
     }
 
     /** Opens the connection for {@link #sendPages}. */
@@ -102,7 +101,7 @@ final class BodyCapture {
 
     /** Sends the captured memory pages to the target node. */
     void sendPages(CommandQueue.HomeCommand command, Body body) throws IOException {
-        Wire.CapturedProcess capture = lastCapture;
+        CapturedProcess capture = lastCapture;
         try (FrameStream target = pages.getAndSet(null)) {
             if (capture == null || target == null) {
                 throw new IOException("the process is not captured, or the target node is not connected");
@@ -119,7 +118,7 @@ final class BodyCapture {
      */
     synchronized void thaw(CommandQueue.HomeCommand command, Body body, Session session, int stops) throws IOException {
         closePages();
-        Wire.CapturedProcess capture = lastCapture;
+        CapturedProcess capture = lastCapture;
         residency.thaw(stops); // must precede the resume: the threads may make calls immediately
         if (stopped) {
             session.mail().unseal();

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.linux.HostUsers;
 import org.fulcrum.runtime.linux.Notifications;
 import org.fulcrum.runtime.linux.UserFiles;
 import org.fulcrum.runtime.linux.Vessel;
+import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.wire.Frames;
@@ -148,19 +149,17 @@ final class BodyConstruction {
     }
 
     /** Returns the image with the mailbox that the body has on this node. */
-    Wire.CapturedProcess localImage(Wire.CapturedProcess sent) throws IOException {
-        return new Wire.CapturedProcess(
-                mail().imageForBody(sent.image(), files), sent.pageRuns(), sent.wholeMappings());
+    CapturedProcess localImage(CapturedProcess sent) throws IOException {
+        return new CapturedProcess(mail().imageForBody(sent.image(), files), sent.pageRuns(), sent.wholeMappings());
     }
 
     /** Lays out the memory of the body, receives the pages and creates the threads. */
-    Notifications build(CommandQueue.HomeCommand command, Wire.CapturedProcess image, boolean hugePages)
-            throws IOException {
+    Notifications build(CommandQueue.HomeCommand command, CapturedProcess image) throws IOException {
         Body b = body();
         // Each thread needs a slot in the deputy, so the program cannot have more threads while it is away.
         Objects.requireNonNull(group).limitThreads(image.image().scratchSlots());
         try (files) {
-            b.layOut(image.image(), image.pageRuns(), image.wholeMappings(), files, hugePages);
+            b.layOut(image.image(), image.pageRuns(), image.wholeMappings(), files);
         }
         command.answer(Frames.LAID_OUT, new byte[0]);
         try (FrameStream source =

@@ -44,4 +44,18 @@ record BodyContext(
         }
         home.requests().request(cause);
     }
+
+    /**
+     * Runs the code that answers a call on the tracer thread. If the body is frozen by then, the code does not run, and
+     * the calling thread repeats its call later.
+     */
+    void answerOnTracer(int hostTid, long notification, Runnable answer) {
+        body.tracer().post(() -> {
+            if (residency.isFrozen()) {
+                pendingCalls.answerRestart(hostTid, notification, -Errno.ERESTARTNOINTR);
+            } else {
+                answer.run();
+            }
+        });
+    }
 }

@@ -11,7 +11,9 @@ import org.fulcrum.runtime.linux.Notifications;
 import org.fulcrum.runtime.linux.ResourceLimits;
 import org.fulcrum.runtime.linux.Scheduling;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +86,7 @@ public final class GuestBody {
         switch (stream.type()) {
             case Frames.PREPARE -> construction.prepare(command, Wire.prepare(stream.reader()));
             case Frames.REBUILD -> {
-                Wire.CapturedProcess image = Wire.capturedProcess(stream.reader());
+                CapturedProcess image = ImageCodec.capturedProcess(stream.reader());
                 commands.enqueue("rebuild", command, () -> rebuild(command, image));
             }
             case Frames.RUN -> startBody(command, Wire.limits(stream.reader()));
@@ -138,11 +140,11 @@ public final class GuestBody {
         return construction.body();
     }
 
-    private void rebuild(CommandQueue.HomeCommand command, Wire.CapturedProcess sent) throws IOException {
+    private void rebuild(CommandQueue.HomeCommand command, CapturedProcess sent) throws IOException {
         Body b = body();
-        Wire.CapturedProcess image = construction.localImage(sent);
+        CapturedProcess image = construction.localImage(sent);
         capture.storeBuiltImage(image);
-        Notifications notifications = construction.build(command, image, sent.hugePages());
+        Notifications notifications = construction.build(command, image);
         b.tracer()
                 .run(() -> b.process()
                         .threads()

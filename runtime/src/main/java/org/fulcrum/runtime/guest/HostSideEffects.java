@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.guest;
 
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.Kernel;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.RemoteMemory;
@@ -14,7 +15,7 @@ import org.fulcrum.runtime.linux.ResourceLimits;
 final class HostSideEffects {
     private static final int LIMIT_BYTES = 16;
 
-    private final int bodyPid;
+    private final Body body;
     private final ThreadIds threads;
     private final int minNice;
     private final BodyUsage usage;
@@ -29,7 +30,7 @@ final class HostSideEffects {
      * @param timers timers that run on this node
      */
     HostSideEffects(BodyContext context, BodyUsage usage, GuestTimers timers) {
-        bodyPid = context.body().localPid();
+        body = context.body();
         threads = context.threads();
         minNice = context.ofOtherSite() ? 0 : Integer.MIN_VALUE; // guests of other sites get no raised priority
         this.usage = usage;
@@ -58,6 +59,10 @@ final class HostSideEffects {
             case Nr.TIMER_DELETE -> {
                 return timers.remove((int) arguments[0]);
             }
+            case Nr.MUNLOCKALL -> {
+                body.endFutureLocks();
+                return true;
+            }
             default -> {
                 return true;
             }
@@ -66,10 +71,9 @@ final class HostSideEffects {
     }
 
     private void limit(long resource, long pointer) {
-        if (pointer != 0 && memory.readTo(bodyPid, pointer, limit.address(), LIMIT_BYTES) == 0) {
-            limit.putLong(0, ResourceLimits.forBody(resource, limit.getLong(0), usage.clockOffsetNanos()));
-            limit.putLong(8, ResourceLimits.forBody(resource, limit.getLong(8), usage.clockOffsetNanos()));
-            Kernel.call(Nr.PRLIMIT64, bodyPid, resource, limit.address(), 0);
+        if (pointer != 0 && memory.readTo(body.localPid(), pointer, limit.address(), LIMIT_BYTES) == 0) {
+            ResourceLimits.setForBody(
+                    body.localPid(), resource, limit.getLong(0), limit.getLong(8), usage.clockOffsetNanos());
         }
     }
 }

@@ -20,11 +20,7 @@ final class PolicyCalls {
         if ((int) withThread[0] == 0) {
             withThread[0] = context.threads().homeTidOf(hostTid);
         }
-        context.body().tracer().post(() -> {
-            if (context.residency().isFrozen()) {
-                context.pendingCalls().answerRestart(hostTid, notification, -Errno.ERESTARTNOINTR);
-                return;
-            }
+        context.answerOnTracer(hostTid, notification, () -> {
             long result = context.body().callByCourier(rule.nr(), withThread);
             if (result == -Errno.EPERM) {
                 context.returnForCall(hostTid, notification, rule.name());

@@ -3,9 +3,7 @@ package org.fulcrum.runtime.guest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.KernelException;
@@ -37,7 +35,7 @@ final class SignalDelivery {
 
     private static final String SIGNALFD_REASON = "a signal for a signalfd of the process";
 
-    private final ProcessKey key;
+    private final BodyContext context;
     private final HomeLine home;
     private final HostedBody residency;
     private final Body body;
@@ -50,7 +48,7 @@ final class SignalDelivery {
     private volatile long lastSignalNanos = System.nanoTime() - NEW_CALL_CHECK_NANOS;
 
     SignalDelivery(BodyContext context, BodyTracing tracing) {
-        key = context.key();
+        this.context = context;
         home = context.home();
         residency = context.residency();
         body = context.body();
@@ -98,7 +96,8 @@ final class SignalDelivery {
         try {
             body.queueSignal(info);
         } catch (KernelException e) {
-            LOG.warn(LogEvent.GUEST_DISTURBED, "signal {} lost for guest {}: {}", signal, key, e.getMessage());
+            LOG.warn(
+                    LogEvent.GUEST_DISTURBED, "signal {} lost for guest {}: {}", signal, context.key(), e.getMessage());
             return;
         }
         if (receivers.isEmpty() && (signalfdSignals & bit) != 0) {
@@ -167,11 +166,7 @@ final class SignalDelivery {
      * returns, the signal is pending. Only then is it certain whose call must be cancelled.
      */
     void sendByCourier(long notification, int hostTid, int nr, long[] arguments) {
-        body.tracer().post(() -> {
-            if (residency.isFrozen()) {
-                pendingCalls.answerRestart(hostTid, notification, -Errno.ERESTARTNOINTR);
-                return;
-            }
+        context.answerOnTracer(hostTid, notification, () -> {
             long result;
             try {
                 result = body.callByCourier(nr, arguments);
@@ -195,13 +190,10 @@ final class SignalDelivery {
         if (!body.overruns().hasReceived(timer)) {
             return false;
         }
-        body.tracer().post(() -> {
-            if (residency.isFrozen()) {
-                pendingCalls.answerRestart(hostTid, notification, -Errno.ERESTARTNOINTR);
-            } else {
-                notifications.answer(notification, body.overruns().lastOverrun(timer));
-            }
-        });
+        context.answerOnTracer(
+                hostTid,
+                notification,
+                () -> notifications.answer(notification, body.overruns().lastOverrun(timer)));
         return true;
     }
 
@@ -274,7 +266,7 @@ final class SignalDelivery {
                 try {
                     tracing.deliverHeldSignals(hostTid);
                 } catch (KernelException e) {
-                    LOG.warn(LogEvent.GUEST_DISTURBED, "signal lost for guest {}: {}", key, e.getMessage());
+                    LOG.warn(LogEvent.GUEST_DISTURBED, "signal lost for guest {}: {}", context.key(), e.getMessage());
                 }
                 cancelIfSignalled(hostTid);
             });

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.guest;
 
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.Notifications;
@@ -29,21 +28,19 @@ final class UsageCalls {
     private static final int THREAD_BIT = 4;
     private static final int KIND_MASK = 3;
 
+    private final BodyContext context;
     private final ThreadIds threads;
-    private final HostedBody residency;
     private final Body body;
     private final Notifications notifications;
-    private final PendingCalls pendingCalls;
     private final BodyUsage usage;
     private final Writer clockWriter = new Writer();
     private final Writer usageWriter = new Writer();
 
     UsageCalls(BodyContext context, BodyUsage usage) {
+        this.context = context;
         threads = context.threads();
-        residency = context.residency();
         body = context.body();
         notifications = context.notifications();
-        pendingCalls = context.pendingCalls();
         this.usage = usage;
     }
 
@@ -104,15 +101,12 @@ final class UsageCalls {
         int homeTid = threads.homeTidOf(hostTid);
         boolean thread = (int) arguments[0] == RUSAGE_THREAD;
         long address = arguments[1];
-        body.tracer().post(() -> {
-            if (residency.isFrozen()) {
-                pendingCalls.answerRestart(hostTid, id, -Errno.ERESTARTNOINTR);
-            } else {
-                notifications.answer(
+        context.answerOnTracer(
+                hostTid,
+                id,
+                () -> notifications.answer(
                         id,
-                        usageWriter.writeUsage(address, thread ? usage.threadUsage(homeTid) : usage.processUsage()));
-            }
-        });
+                        usageWriter.writeUsage(address, thread ? usage.threadUsage(homeTid) : usage.processUsage())));
     }
 
     /**

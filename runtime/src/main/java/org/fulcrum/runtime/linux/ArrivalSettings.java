@@ -53,13 +53,16 @@ final class ArrivalSettings {
         new SettingsCalls(process).apply(process.courier(), mayLock ? settings : settings.withFutureLocks(0));
     }
 
+    /** Records that the program has ended the locking of new mappings. */
+    void dropDeferredLocks() {
+        deferredLocks = 0;
+    }
+
     /** Returns a captured image with the settings that the next node must apply. */
     ProcessImage restoreIn(ProcessImage image) {
         return image.withSettings(
                         image.settings().withFutureLocks(image.settings().futureLocks() | deferredLocks))
-                .withSignalsAndThreads(
-                        image.pending(),
-                        image.threads().stream().map(this::withAffinity).toList());
+                .mapThreads(this::withAffinity);
     }
 
     private ThreadImage withAffinity(ThreadImage t) {

@@ -111,16 +111,11 @@ public final class Body implements AutoCloseable {
         return vessel.init();
     }
 
-    /**
-     * Creates the memory mappings of the image in the body.
-     *
-     * @param hugePages whether the kernel may use transparent huge pages for the body
-     */
-    public void layOut(
-            ProcessImage image, List<PageRun> runs, List<Vma> missingFiles, BodyFiles files, boolean hugePages) {
+    /** Creates the memory mappings of the image in the body. */
+    public void layOut(ProcessImage image, List<PageRun> runs, List<Vma> missingFiles, BodyFiles files) {
         tracer.run(() -> {
             process.createScratch(image.scratchBase(), SignalRequeue.requiredSlots(image));
-            if (!hugePages) { // must come before the body has memory: existing huge pages would stay
+            if (!image.settings().hugePages()) { // must come before the body has memory: existing huge pages would stay
                 process.callOrThrow(pid, "PR_SET_THP_DISABLE", Nr.PRCTL, PR_SET_THP_DISABLE, 1, 0, 0, 0);
             }
             ThreadRebuild.unregisterSequence(process, pid);
@@ -230,6 +225,11 @@ public final class Body implements AutoCloseable {
      */
     public void applySettings(boolean mayLock) {
         arrival().apply(mayLock);
+    }
+
+    /** Records that the program calls munlockall(2), so that the next node does not lock its new mappings. */
+    public void endFutureLocks() {
+        tracer.post(() -> arrival().dropDeferredLocks());
     }
 
     private ArrivalSettings arrival() {

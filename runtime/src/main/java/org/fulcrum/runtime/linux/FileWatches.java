@@ -67,10 +67,10 @@ public record FileWatches(Set<String> files) {
         return files.contains(v.device() + " " + v.inode()) || files.contains(v.device() + " " + directoryInode(v));
     }
 
-    private static Object directoryInode(Vma v) {
+    private static long directoryInode(Vma v) {
         try {
             Path directory = ProcFs.file(v.filePath()).getParent();
-            return directory == null ? 0 : Files.getAttribute(directory, "unix:ino");
+            return directory == null ? 0 : (long) Files.getAttribute(directory, "unix:ino");
         } catch (IOException gone) {
             return 0;
         }

@@ -174,7 +174,7 @@ public final class ProcFs {
     }
 
     /** Returns whether the kernel may give a process transparent huge pages (PR_SET_THP_DISABLE). */
-    public static boolean allowsHugePages(int pid) {
+    static boolean allowsHugePages(int pid) {
         return !status(pid, "THP_enabled").equals(Optional.of("0"));
     }
 

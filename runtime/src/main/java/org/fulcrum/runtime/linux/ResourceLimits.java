@@ -45,7 +45,7 @@ public final class ResourceLimits {
      * @param usedNanos processor time that the host's kernel has not counted, in nanoseconds; negative if it counted
      *     too much
      */
-    public static long forBody(long resource, long value, long usedNanos) {
+    static long forBody(long resource, long value, long usedNanos) {
         if (resource == RLIMIT_CPU) {
             return value < 0 ? value : Math.max(1, value - Math.floorDiv(usedNanos, SECOND_NANOS));
         }
@@ -102,9 +102,11 @@ public final class ResourceLimits {
         NativeMemory limit = new NativeMemory(LIMIT_BYTES);
         long result = Kernel.call(Nr.PRLIMIT64, pid, RLIMIT_NOFILE, 0, limit.address());
         if (!Kernel.failed(result) && Long.compareUnsigned(limit.getLong(0), below) < 0) {
-            limit.putLong(0, below);
-            limit.putLong(8, Long.compareUnsigned(limit.getLong(8), below) < 0 ? below : limit.getLong(8));
-            Kernel.call(Nr.PRLIMIT64, pid, RLIMIT_NOFILE, limit.address(), 0);
+            set(
+                    pid,
+                    RLIMIT_NOFILE,
+                    below,
+                    Long.compareUnsigned(limit.getLong(8), below) < 0 ? below : limit.getLong(8));
         }
     }
 
@@ -121,14 +123,12 @@ public final class ResourceLimits {
         }
         long soft = limits.get(2 * RLIMIT_CPU);
         long hard = limits.get(2 * RLIMIT_CPU + 1);
-        NativeMemory pair = new NativeMemory(LIMIT_BYTES);
-        long seconds = (UsageReader.nanos(pid, ProcessorClock.EXACT, pair) + awayNanos) / SECOND_NANOS;
+        long seconds = (UsageReader.nanos(pid, ProcessorClock.EXACT, new NativeMemory(LIMIT_BYTES)) + awayNanos)
+                / SECOND_NANOS;
         if (hard >= 0 && seconds >= hard) {
             Signals.send(pid, Signals.SIGKILL);
         } else if (seconds >= soft) {
-            pair.putLong(0, seconds + 1);
-            pair.putLong(8, hard);
-            Kernel.call(Nr.PRLIMIT64, pid, RLIMIT_CPU, pair.address(), 0);
+            set(pid, RLIMIT_CPU, seconds + 1, hard);
             Signals.send(pid, Signals.SIGXCPU);
         }
     }
@@ -138,10 +138,23 @@ public final class ResourceLimits {
      * memory before it gets the program's limits.
      */
     static void allowLockedMemory(int pid) {
+        set(pid, RLIMIT_MEMLOCK, UNLIMITED, UNLIMITED);
+    }
+
+    /**
+     * Gives a body a limit of its program, as {@link #forBody} converts it.
+     *
+     * @return false if this runtime may not raise the limit
+     */
+    public static boolean setForBody(int pid, long resource, long soft, long hard, long usedNanos) {
+        return set(pid, resource, forBody(resource, soft, usedNanos), forBody(resource, hard, usedNanos));
+    }
+
+    private static boolean set(int pid, long resource, long soft, long hard) {
         NativeMemory limit = new NativeMemory(LIMIT_BYTES);
-        limit.putLong(0, UNLIMITED);
-        limit.putLong(8, UNLIMITED);
-        Kernel.call(Nr.PRLIMIT64, pid, RLIMIT_MEMLOCK, limit.address(), 0);
+        limit.putLong(0, soft);
+        limit.putLong(8, hard);
+        return !Kernel.failed(Kernel.call(Nr.PRLIMIT64, pid, resource, limit.address(), 0));
     }
 
     /** Returns whether a process may write a core file. */
@@ -169,13 +182,10 @@ public final class ResourceLimits {
             throw new IllegalArgumentException(values.size() + " limits");
         }
         Niceness.set(pid, values.getFirst().intValue());
-        NativeMemory limit = new NativeMemory(LIMIT_BYTES);
         boolean mayLock = false;
         for (int i = 0; i < BODY_LIMITS.length; i++) {
-            limit.putLong(0, forBody(BODY_LIMITS[i], values.get(1 + 2 * i), usedNanos));
-            limit.putLong(8, forBody(BODY_LIMITS[i], values.get(2 + 2 * i), usedNanos));
-            long result = Kernel.call(Nr.PRLIMIT64, pid, BODY_LIMITS[i], limit.address(), 0);
-            mayLock |= BODY_LIMITS[i] == RLIMIT_MEMLOCK && !Kernel.failed(result);
+            boolean isSet = setForBody(pid, BODY_LIMITS[i], values.get(1 + 2 * i), values.get(2 + 2 * i), usedNanos);
+            mayLock |= BODY_LIMITS[i] == RLIMIT_MEMLOCK && isSet;
         }
         return mayLock;
     }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.Opcodes;
 import org.fulcrum.runtime.abi.Registers;
 
 /**
@@ -17,9 +18,6 @@ final class RestartedCall {
     /** Highest clock id of clock_nanosleep(2) that does not belong to a process or thread. */
     private static final int MAX_CLOCK = 15;
 
-    private static final int MOV_EAX_OPCODE = 0xb8;
-    private static final int MOV_EAX_BYTES = 5;
-    private static final short SYSCALL = 0x050f;
     private static final int FUTEX_COMMAND = 0x7f;
     private static final int FUTEX_WAIT_BITSET = 9;
     private static final int TIMESPEC_BYTES = 16;
@@ -47,7 +45,7 @@ final class RestartedCall {
             if (nr < 0) {
                 r.rax(-Errno.EINTR);
             }
-        } else if (r.rax() == Nr.RESTART_SYSCALL && call.readShort(r.rip()) == SYSCALL) {
+        } else if (r.rax() == Nr.RESTART_SYSCALL && call.readShort(r.rip()) == Opcodes.SYSCALL) {
             int nr = r.origRax() >= 0 && r.origRax() != Nr.RESTART_SYSCALL
                     ? (int) r.origRax()
                     : call.callNumberAt(r.rip());
@@ -59,8 +57,8 @@ final class RestartedCall {
 
     /** Returns the number of the call that is made at an address. -1 if the call cannot be identified. */
     private int callNumberAt(long instruction) {
-        byte[] before = read(instruction - MOV_EAX_BYTES, MOV_EAX_BYTES);
-        if (before.length == MOV_EAX_BYTES && (before[0] & 0xff) == MOV_EAX_OPCODE) {
+        byte[] before = read(instruction - Opcodes.MOV_EAX_BYTES, Opcodes.MOV_EAX_BYTES);
+        if (before.length == Opcodes.MOV_EAX_BYTES && before[0] == Opcodes.MOV_EAX) {
             int nr = ByteBuffer.wrap(before).order(ByteOrder.LITTLE_ENDIAN).getInt(1);
             return nr == Nr.POLL || nr == Nr.NANOSLEEP || nr == Nr.FUTEX || nr == Nr.CLOCK_NANOSLEEP ? nr : -1;
         }

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -22,6 +23,9 @@ final class SettingsCalls {
     private static final int MCL_ONFAULT = 4;
     private static final int MADV_DONTNEED = 4;
     private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
+    private static final int ARCH_GET_XCOMP_PERM = 0x1022;
+    private static final int ARCH_REQ_XCOMP_PERM = 0x1023;
+    private static final int XFEATURE_XTILEDATA = 18;
     private static final int PAGE_BYTES = 4096;
 
     private final TracedProcess process;
@@ -31,7 +35,21 @@ final class SettingsCalls {
     }
 
     ProcessSettings read() {
-        return new ProcessSettings(new ProtectionKeys(process).allocated(), futureLocks(), timers());
+        return new ProcessSettings(
+                new ProtectionKeys(process).allocated(),
+                futureLocks(),
+                timers(),
+                ProcFs.allowsHugePages(process.pid()),
+                mayUseTiles());
+    }
+
+    private boolean mayUseTiles() {
+        long at = process.injection().new Payload().reserve(Long.BYTES);
+        if (Kernel.failed(process.call(process.leader(), Nr.ARCH_PRCTL, ARCH_GET_XCOMP_PERM, at))) {
+            return false; // kernels before 5.16 do not support AMX
+        }
+        byte[] permitted = process.memory().read(process.pid(), at, Long.BYTES);
+        return BitSet.valueOf(permitted).get(XFEATURE_XTILEDATA);
     }
 
     /** No call reports these flags. So the process maps a page, and checks whether it is locked and present. */
@@ -80,8 +98,8 @@ final class SettingsCalls {
     }
 
     /**
-     * Arms the timers and sets the locking of new mappings. Must come last, so that neither applies to the work of the
-     * move. {@link MemoryLayout} restores the protection keys.
+     * Arms the timers, permits AMX, and sets the locking of new mappings. Must come last, so that timers and locks do
+     * not apply to the work of the move. {@link MemoryLayout} restores the protection keys.
      *
      * @param tid a stopped thread whose registers may be overwritten
      */
@@ -90,6 +108,9 @@ final class SettingsCalls {
         List<Step> steps = new ArrayList<>();
         if ((settings.futureLocks() & MCL_FUTURE) != 0) {
             steps.add(Step.tolerant("mlockall", Nr.MLOCKALL, settings.futureLocks() & (MCL_FUTURE | MCL_ONFAULT)));
+        }
+        if (settings.matrixTiles()) {
+            steps.add(Step.tolerant("arch_prctl", Nr.ARCH_PRCTL, ARCH_REQ_XCOMP_PERM, XFEATURE_XTILEDATA));
         }
         for (ProcessorTimer timer : settings.processorTimers()) {
             ByteBuffer times = ByteBuffer.allocate(ITIMERVAL_BYTES).order(ByteOrder.LITTLE_ENDIAN);

@@ -297,7 +297,13 @@ public final class TracedProcess {
     }
 
     private void installParasite(long base) {
-        callOrThrow(leader, "protecting the parasite", Nr.MPROTECT, base, ParasiteLayout.CODE_BYTES, 5);
+        long result = call(leader, Nr.MPROTECT, base, ParasiteLayout.CODE_BYTES, Vma.READ | Vma.EXEC);
+        Kernel.check(
+                result,
+                result == -Errno.EACCES
+                        ? "a move needs new executable memory, which PR_SET_MDWE (MemoryDenyWriteExecute in systemd)"
+                                + " or SELinux forbids in process " + pid
+                        : "protecting the parasite");
         Parasite.install(pid, base);
         injection.useScratch(base);
     }

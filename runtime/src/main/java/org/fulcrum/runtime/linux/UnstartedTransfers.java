@@ -33,8 +33,7 @@ final class UnstartedTransfers {
      * process must already have its memory and descriptors.
      */
     ProcessImage withBegunTransfers(ProcessImage image) {
-        return image.withSignalsAndThreads(
-                image.pending(), image.threads().stream().map(this::markBegun).toList());
+        return image.mapThreads(this::markBegun);
     }
 
     private ThreadImage markBegun(ThreadImage t) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.Opcodes;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.PageRun;
@@ -34,12 +35,9 @@ final class UsageHooks {
     /** Max number of bytes that are searched at the end of a mapping. Linkers put the C library behind the program. */
     private static final int MAX_SEARCH_BYTES = 16 << 20;
 
-    private static final byte MOV_EAX = (byte) 0xb8;
     private static final byte CALL = (byte) 0xe8;
     private static final byte JUMP = (byte) 0xe9;
-    private static final short SYSCALL = 0x050f;
-    private static final int MOV_BYTES = 5;
-    private static final int SITE_BYTES = MOV_BYTES + Registers.SYSCALL_INSTRUCTION_BYTES;
+    private static final int SITE_BYTES = Opcodes.MOV_EAX_BYTES + Registers.SYSCALL_INSTRUCTION_BYTES;
 
     /** {@code lea -128(%rsp), %rsp}: the 128 bytes below the stack pointer belong to the calling function. */
     private static final byte[] SKIP_RED_ZONE = {0x48, (byte) 0x8d, 0x64, 0x24, (byte) 0x80};
@@ -81,12 +79,8 @@ final class UsageHooks {
             table.enable(missing);
             replacePointers(library.partsIn(current, false), vdsoFunction, table.clockEntry());
             List<CallSite> sites = table.hasJumps() ? List.of() : redirectCalls(library.partsIn(current, true), table);
-            return image.withSignalsAndThreads(
-                    image.pending(),
-                    image.threads().stream()
-                            .map(t -> t.withRegisters(
-                                    outsideOf(sites, t.registers().replace(vdsoFunction, table.clockEntry()))))
-                            .toList());
+            return image.mapThreads(t ->
+                    t.withRegisters(outsideOf(sites, t.registers().replace(vdsoFunction, table.clockEntry()))));
         } catch (KernelException refused) {
             LOG.debug("the clocks of process {} lack its time on other nodes: {}", process.pid(), refused.getMessage());
             return image;
@@ -119,7 +113,7 @@ final class UsageHooks {
             CallSite site = sites.get(i);
             long jump = table.jump(i);
             Parasite.write(process.pid(), jump, detour(site, jump, table.callEntry()));
-            ByteBuffer start = ByteBuffer.allocate(MOV_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer start = ByteBuffer.allocate(Opcodes.MOV_EAX_BYTES).order(ByteOrder.LITTLE_ENDIAN);
             putBranch(start, site.address(), JUMP, jump);
             Parasite.write(process.pid(), site.address(), start.array());
         }
@@ -129,7 +123,7 @@ final class UsageHooks {
     /** Returns code for the address {@code at}, which calls {@code entry} and then continues behind the site. */
     private static byte[] detour(CallSite site, long at, long entry) {
         ByteBuffer code = ByteBuffer.allocate(UsageTable.JUMP_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        code.put(MOV_EAX).putInt(site.nr()).put(SKIP_RED_ZONE);
+        code.put(Opcodes.MOV_EAX).putInt(site.nr()).put(SKIP_RED_ZONE);
         putBranch(code, at, CALL, entry);
         code.put(RESTORE_STACK);
         putBranch(code, at, JUMP, site.address() + SITE_BYTES);
@@ -140,7 +134,7 @@ final class UsageHooks {
         List<CallSite> sites = new ArrayList<>();
         ByteBuffer code = readEnd(v.start(), v.end());
         for (int i = 0; i + SITE_BYTES <= code.limit(); i++) {
-            if (code.get(i) == MOV_EAX && code.getShort(i + MOV_BYTES) == SYSCALL) {
+            if (code.get(i) == Opcodes.MOV_EAX && code.getShort(i + Opcodes.MOV_EAX_BYTES) == Opcodes.SYSCALL) {
                 int nr = code.getInt(i + 1);
                 if (nr == Nr.GETRUSAGE || nr == Nr.TIMES) {
                     sites.add(new CallSite(v.end() - code.limit() + i, nr));
@@ -163,7 +157,7 @@ final class UsageHooks {
             next.rewind();
         }
         for (CallSite site : sites) {
-            if (next.rip() == site.address() + MOV_BYTES && next.rax() == site.nr()) {
+            if (next.rip() == site.address() + Opcodes.MOV_EAX_BYTES && next.rax() == site.nr()) {
                 next.rip(site.address());
                 next.origRax(-1);
                 return next;

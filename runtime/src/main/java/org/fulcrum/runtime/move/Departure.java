@@ -14,15 +14,14 @@ import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.DescriptorTable;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.HomeProcess;
-import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.ReadLeases;
 import org.fulcrum.runtime.mailbox.Mailboxes;
+import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.MissingFiles;
-import org.fulcrum.runtime.wire.Wire;
 
 /**
  * Moves a process from its home to the body that a host has prepared. The process at home becomes the deputy. One
@@ -157,7 +156,7 @@ final class Departure {
     private final class FrozenProcess {
         private final HomeProcess source;
         private final HomeProcess.CrashRecord record;
-        private Wire.CapturedProcess captured = new Wire.CapturedProcess(NO_IMAGE, List.of(), List.of());
+        private CapturedProcess captured = new CapturedProcess(NO_IMAGE, List.of(), List.of());
 
         FrozenProcess(HomeProcess source, HomeProcess.CrashRecord record) {
             this.source = source;
@@ -167,15 +166,14 @@ final class Departure {
         ProcessImage capture() {
             ProcessImage image = Mailboxes.imageForMove(process.key(), source.capture(record));
             mailboxes.seal(process.key(), process.uid()); // must happen before the search for changed pages
-            captured = new Wire.CapturedProcess(image, List.of(), List.of());
+            captured = new CapturedProcess(image, List.of(), List.of());
             Map<Vma, Long> whole = MissingFiles.wholeMappings(image.mappings(), body.missingFiles(image.mappings()));
             List<PageRun> runs = source.changedPages(image, whole);
-            captured = new Wire.CapturedProcess(
+            captured = new CapturedProcess(
                     image,
                     runs,
                     new ArrayList<>(whole.keySet()),
-                    source.usage().plus(source.usedAway(image).orElseGet(process::usedAway)),
-                    ProcFs.allowsHugePages(process.pid()));
+                    source.usage().plus(source.usedAway(image).orElseGet(process::usedAway)));
             return image;
         }
 

@@ -16,10 +16,10 @@ import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.linux.PageTransfer;
 import org.fulcrum.runtime.linux.TraceeEnded;
 import org.fulcrum.runtime.mailbox.Mailboxes;
+import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
-import org.fulcrum.runtime.wire.Wire;
 
 /** Brings a process home: its deputy becomes the program again. One instance carries out one move, on one thread. */
 final class Homecoming {
@@ -65,7 +65,7 @@ final class Homecoming {
 
     private void comeHome(ManagedProcess.Away away, String pagesToken) throws MoveFailed {
         HostLink source = away.link();
-        Wire.CapturedProcess captured;
+        CapturedProcess captured;
         try {
             source.connectPages(settings.streamAddress(), server.port(), pagesToken);
             progress.phase(MovePhase.FREEZE);
@@ -105,7 +105,7 @@ final class Homecoming {
         source.release();
     }
 
-    private void receiveMemory(HostLink source, Wire.CapturedProcess captured, HomeProcess target) throws MoveFailed {
+    private void receiveMemory(HostLink source, CapturedProcess captured, HomeProcess target) throws MoveFailed {
         progress.phase(MovePhase.STREAM);
         progress.bytesTotal(PageTransfer.bytes(captured.pageRuns()));
         source.sendPages();
@@ -135,7 +135,7 @@ final class Homecoming {
      * Stops the deputy's threads. If this fails, for example because a debugger traces them, the deputy continues to
      * serve the body.
      */
-    private HomeProcess stopDeputy(ManagedProcess.Away away, Wire.CapturedProcess captured) throws MoveFailed {
+    private HomeProcess stopDeputy(ManagedProcess.Away away, CapturedProcess captured) throws MoveFailed {
         try {
             return HomeProcess.unpark(away.deputy(), captured.image());
         } catch (TraceeEnded e) {
@@ -147,8 +147,7 @@ final class Homecoming {
     }
 
     /** Turns the process at home into a deputy again after a failure. The body still has the complete program. */
-    private void parkAgain(
-            ManagedProcess.Away away, Wire.CapturedProcess captured, HomeProcess target, MoveFailed cause) {
+    private void parkAgain(ManagedProcess.Away away, CapturedProcess captured, HomeProcess target, MoveFailed cause) {
         try {
             resumeBody(away, captured, target.park(captured.image()));
         } catch (RuntimeException e) {
@@ -158,7 +157,7 @@ final class Homecoming {
     }
 
     /** Resumes the body on its host, with this deputy to make its calls. */
-    private void resumeBody(ManagedProcess.Away away, Wire.CapturedProcess captured, Deputy deputy) {
+    private void resumeBody(ManagedProcess.Away away, CapturedProcess captured, Deputy deputy) {
         HostLink link = away.link();
         link.readByLoop(true);
         journal.recordAway(process, process.epoch(), captured.image(), away.location());

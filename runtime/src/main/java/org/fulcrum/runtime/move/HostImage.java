@@ -26,11 +26,7 @@ final class HostImage {
             return image;
         }
         Set<Integer> deputyThreads = Set.copyOf(ProcFs.threads(image.pid()));
-        return image.withSignalsAndThreads(
-                image.pending(),
-                image.threads().stream()
-                        .map(t -> t.withScheduling(Scheduling.limitedTo(
-                                deputyThreads.contains(t.tid()) ? t.tid() : image.pid(), t.scheduling())))
-                        .toList());
+        return image.mapThreads(t -> t.withScheduling(
+                Scheduling.limitedTo(deputyThreads.contains(t.tid()) ? t.tid() : image.pid(), t.scheduling())));
     }
 }

@@ -9,8 +9,10 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
 
@@ -234,19 +236,18 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
      * @param missing paths of files that the target node does not have
      * @param before the image with which the process went to the host
      */
-    Wire.CapturedProcess stopBody(Collection<String> missing, ProcessImage before, StreamServer server)
-            throws MoveFailed {
+    CapturedProcess stopBody(Collection<String> missing, ProcessImage before, StreamServer server) throws MoveFailed {
         send(Frames.STOP, Wire.texts(List.copyOf(missing)));
         try {
             FrameReader image = new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS));
-            Wire.CapturedProcess sent =
-                    reattachAddress.isLegacy() ? Wire.legacyCapturedProcess(image) : Wire.capturedProcess(image);
-            return new Wire.CapturedProcess(
+            CapturedProcess sent = reattachAddress.isLegacy()
+                    ? ImageCodec.legacyCapturedProcess(image)
+                    : ImageCodec.capturedProcess(image);
+            return new CapturedProcess(
                     HostImage.checked(sent.image(), before, server.isFromOtherSite(stream)),
                     sent.pageRuns(),
                     sent.wholeMappings(),
-                    sent.usage(),
-                    sent.hugePages());
+                    sent.usage());
         } catch (IOException e) {
             throw new MoveFailed("bad-image", node + " sent an unreadable image of the process: " + e.getMessage());
         }

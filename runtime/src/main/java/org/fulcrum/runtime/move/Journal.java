@@ -25,6 +25,7 @@ import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -157,7 +158,7 @@ final class Journal {
                 .putInt(p.gid())
                 .putLong(epoch)
                 .putString(WithheldCpuVariable.format(p.withheld()))
-                .putBytes(Wire.journalImage(image))
+                .putBytes(ImageCodec.journalImage(image))
                 .putBoolean(away != null);
         if (away != null) {
             writer.putString(away.node())
@@ -266,7 +267,7 @@ final class Journal {
         int gid = r.int32();
         long epoch = r.int64();
         CpuFeatures withheld = WithheldCpuVariable.parse(r.string(MAX_WORDS_BYTES));
-        ProcessImage image = Wire.journalImage(new FrameReader(r.bytes(MAX_RECORD_BYTES)), version == VERSION);
+        ProcessImage image = ImageCodec.journalImage(new FrameReader(r.bytes(MAX_RECORD_BYTES)), version == VERSION);
         AwayLocation away = r.bool() ? readLocation(r) : null;
         r.requireEnd();
         return new Entry(kind, pid, start, uid, gid, epoch, withheld, image, away);

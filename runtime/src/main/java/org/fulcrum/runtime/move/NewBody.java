@@ -8,9 +8,11 @@ import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.PageTransfer;
 import org.fulcrum.runtime.linux.ResourceLimits;
+import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.MissingFiles;
 import org.fulcrum.runtime.wire.Wire;
 
@@ -71,10 +73,10 @@ final class NewBody {
     }
 
     /** Makes the host lay out the memory of the body. Afterwards the host waits for the pages. */
-    void layOut(Wire.CapturedProcess captured) throws MoveFailed {
+    void layOut(CapturedProcess captured) throws MoveFailed {
         progress.phase(MovePhase.STREAM);
         progress.bytesTotal(PageTransfer.bytes(captured.pageRuns()));
-        link.send(Frames.REBUILD, Wire.capturedProcess(captured));
+        link.send(Frames.REBUILD, ImageCodec.capturedProcess(captured));
         link.await(Frames.LAID_OUT, HostLink.STEP_TIMEOUT_MILLIS);
     }
 

@@ -11,10 +11,10 @@ import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.DescriptorTable;
 import org.fulcrum.runtime.linux.PageTransfer;
 import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
-import org.fulcrum.runtime.wire.Wire;
 
 /**
  * Moves a process from one host to the body that the next host has prepared. The pages go directly to the next host.
@@ -49,7 +49,7 @@ final class OnwardMove {
             progress.programFrozen();
             away.loop().pauseSignals(true);
             Set<String> missing = body.missingFiles(mappedFiles(away));
-            Wire.CapturedProcess captured = away.link().stopBody(missing, away.image(), context.server());
+            CapturedProcess captured = away.link().stopBody(missing, away.image(), context.server());
             checkFiles(captured.image(), missing);
             CompletableFuture<DescriptorTable> descriptors = DescriptorTable.readInBackground(process.pid());
             faults.reached(FaultPoint.ONWARD_STOPPED);
@@ -91,7 +91,7 @@ final class OnwardMove {
         }
     }
 
-    private void sendPages(HostLink source, Wire.CapturedProcess captured) throws MoveFailed {
+    private void sendPages(HostLink source, CapturedProcess captured) throws MoveFailed {
         source.sendPages();
         long bytes = PageTransfer.bytes(captured.pageRuns());
         source.await(Frames.PAGES_SENT, HostLink.STEP_TIMEOUT_MILLIS + bytes / 1_000_000);

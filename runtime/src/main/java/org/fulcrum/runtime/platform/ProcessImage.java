@@ -2,6 +2,7 @@ package org.fulcrum.runtime.platform;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -105,6 +106,11 @@ public record ProcessImage(
     /** Returns a copy with other signals that are pending for the process, and with other threads. */
     public ProcessImage withSignalsAndThreads(List<byte[]> signals, List<ThreadImage> newThreads) {
         return with(newThreads, mappings, signals, timers, openMemory, settings);
+    }
+
+    /** Returns a copy in which a function has changed each thread. */
+    public ProcessImage mapThreads(UnaryOperator<ThreadImage> change) {
+        return withSignalsAndThreads(pending, threads.stream().map(change).toList());
     }
 
     /** Returns a copy with other mappings. */

@@ -3,15 +3,22 @@ package org.fulcrum.runtime.platform;
 import java.util.List;
 
 /**
- * Settings of a whole process that apply where the process runs, and that only its own system calls can read.
+ * Settings of a whole process that apply where the process runs.
  *
  * @param protectionKeys allocated protection keys (pkeys(7)); bit n stands for key n
  * @param futureLocks flags with which mlockall(2) locks new mappings; 0 if it does not
  * @param processorTimers the timers of setitimer(2) that count processor time and are armed
+ * @param hugePages whether the process may get transparent huge pages
+ * @param matrixTiles whether the process has asked for permission to use the registers of AMX (arch_prctl(2))
  */
-public record ProcessSettings(int protectionKeys, int futureLocks, List<ProcessorTimer> processorTimers) {
+public record ProcessSettings(
+        int protectionKeys,
+        int futureLocks,
+        List<ProcessorTimer> processorTimers,
+        boolean hugePages,
+        boolean matrixTiles) {
     /** The settings of a new process. */
-    public static final ProcessSettings NONE = new ProcessSettings(0, 0, List.of());
+    public static final ProcessSettings NONE = new ProcessSettings(0, 0, List.of(), true, false);
 
     /**
      * A timer of setitimer(2).
@@ -29,6 +36,6 @@ public record ProcessSettings(int protectionKeys, int futureLocks, List<Processo
 
     /** Returns a copy with other flags of mlockall(2). */
     public ProcessSettings withFutureLocks(int flags) {
-        return new ProcessSettings(protectionKeys, flags, processorTimers);
+        return new ProcessSettings(protectionKeys, flags, processorTimers, hugePages, matrixTiles);
     }
 }

@@ -1,36 +1,21 @@
 package org.fulcrum.runtime.wire;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
-import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.platform.FileIdentity;
-import org.fulcrum.runtime.platform.OpenMemory;
-import org.fulcrum.runtime.platform.PageRun;
-import org.fulcrum.runtime.platform.ProcessImage;
-import org.fulcrum.runtime.platform.ProcessSettings;
-import org.fulcrum.runtime.platform.ProcessUsage;
-import org.fulcrum.runtime.platform.ResourceUsage;
-import org.fulcrum.runtime.platform.ThreadImage;
-import org.fulcrum.runtime.platform.ThreadScheduling;
-import org.fulcrum.runtime.platform.ThreadTimer;
-import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.security.Identity;
 
 /**
- * Encodes and decodes everything that a move sends, except the pages. Numbers are little-endian. Fields have the same
- * order as in the records. Thread-safe.
+ * Encodes and decodes the frames of a move, except images ({@link ImageCodec}) and pages. Numbers are little-endian.
+ * Fields have the same order as in the records. Thread-safe.
  */
 public final class Wire {
-    private static final int MAX_TEXT_BYTES = 8192;
-    private static final int MAX_BLOCK_BYTES = 64 << 10;
-    private static final int TIMER_BYTES = 40;
-    private static final int OPEN_MEMORY_BYTES = 24;
+    static final int MAX_TEXT_BYTES = 8192;
+    static final int MAX_BLOCK_BYTES = 64 << 10;
 
     private Wire() {}
 
@@ -177,326 +162,15 @@ public final class Wire {
     }
 
     /**
-     * A captured process, and the pages that must be transferred.
-     *
-     * @param image state of the process
-     * @param pageRuns the pages that must be transferred
-     * @param wholeMappings mappings for which the target node has no file, so that all their content comes from
-     *     transferred pages
-     * @param usage processor time and other resources that the process has used
-     * @param hugePages whether the process may get transparent huge pages
-     */
-    public record CapturedProcess(
-            ProcessImage image,
-            List<PageRun> pageRuns,
-            List<Vma> wholeMappings,
-            ProcessUsage usage,
-            boolean hugePages) {
-        /** Copies the lists. */
-        public CapturedProcess {
-            pageRuns = List.copyOf(pageRuns);
-            wholeMappings = List.copyOf(wholeMappings);
-        }
-
-        /** Creates a captured process whose used resources are unknown. */
-        public CapturedProcess(ProcessImage image, List<PageRun> runs, List<Vma> whole) {
-            this(image, runs, whole, ProcessUsage.NONE, true);
-        }
-    }
-
-    /** Encodes a captured process for a move. */
-    public static byte[] capturedProcess(CapturedProcess c) {
-        FrameWriter w = writer().putBoolean(c.hugePages());
-        usage(w, c.usage().total());
-        w.putInt(c.usage().threads().size());
-        c.usage().threads().forEach((tid, usage) -> usage(w.putInt(tid), usage));
-        state(w, c);
-        w.putInt(c.image().timers().size());
-        c.image().timers().forEach(t -> timer(w, t));
-        w.putInt(c.image().openMemory().size());
-        c.image().openMemory().forEach(m -> openMemory(w, m));
-        settings(w, c.image().settings());
-        return w.payload();
-    }
-
-    /** Decodes a captured process that a move has sent. */
-    public static CapturedProcess capturedProcess(FrameReader r) throws FrameException {
-        boolean hugePages = r.bool();
-        ResourceUsage whole = usage(r);
-        Map<Integer, ResourceUsage> threads = new HashMap<>();
-        for (int i = count(r, ResourceUsage.COUNTS * Long.BYTES); i > 0; i--) {
-            threads.put(r.int32(), usage(r));
-        }
-        CapturedProcess c = state(r, true);
-        List<ThreadTimer> timers = new ArrayList<>();
-        for (int i = count(r, TIMER_BYTES); i > 0; i--) {
-            timers.add(new ThreadTimer(r.int32(), r.int32(), r.int32(), r.int64(), r.int32(), r.int64(), r.int64()));
-        }
-        List<OpenMemory> open = new ArrayList<>();
-        for (int i = count(r, OPEN_MEMORY_BYTES); i > 0; i--) {
-            open.add(openMemory(r));
-        }
-        ProcessSettings settings = settings(r);
-        r.requireEnd();
-        return new CapturedProcess(
-                c.image().withTimers(timers).withOpenMemory(open).withSettings(settings),
-                c.pageRuns(),
-                c.wholeMappings(),
-                new ProcessUsage(whole, threads),
-                hugePages);
-    }
-
-    /** Decodes a captured process that a host of release 1b1cbce has sent. */
-    public static CapturedProcess legacyCapturedProcess(FrameReader r) throws FrameException {
-        CapturedProcess captured = state(r, false);
-        r.requireEnd();
-        return captured;
-    }
-
-    private static void settings(FrameWriter w, ProcessSettings s) {
-        w.putInt(s.protectionKeys())
-                .putInt(s.futureLocks())
-                .putInt(s.processorTimers().size());
-        s.processorTimers()
-                .forEach(t -> w.putInt(t.which()).putLong(t.intervalMicros()).putLong(t.remainingMicros()));
-    }
-
-    private static ProcessSettings settings(FrameReader r) throws FrameException {
-        int protectionKeys = r.int32();
-        int futureLocks = r.int32();
-        List<ProcessSettings.ProcessorTimer> timers = new ArrayList<>();
-        for (int i = count(r, Integer.BYTES + 2 * Long.BYTES); i > 0; i--) {
-            timers.add(new ProcessSettings.ProcessorTimer(r.int32(), r.int64(), r.int64()));
-        }
-        return new ProcessSettings(protectionKeys, futureLocks, timers);
-    }
-
-    private static void openMemory(FrameWriter w, OpenMemory m) {
-        w.putLong(m.inode()).putLong(m.bytes()).putInt(m.descriptors().size());
-        m.descriptors().forEach(w::putInt);
-        runs(w, m.views());
-    }
-
-    private static OpenMemory openMemory(FrameReader r) throws FrameException {
-        long inode = r.int64();
-        long bytes = r.int64();
-        List<Integer> descriptors = new ArrayList<>();
-        for (int i = count(r, Integer.BYTES); i > 0; i--) {
-            descriptors.add(r.int32());
-        }
-        return new OpenMemory(inode, bytes, descriptors, runs(r));
-    }
-
-    private static void runs(FrameWriter w, List<PageRun> runs) {
-        w.putInt(runs.size());
-        runs.forEach(run -> w.putLong(run.start()).putLong(run.end()));
-    }
-
-    private static List<PageRun> runs(FrameReader r) throws FrameException {
-        List<PageRun> runs = new ArrayList<>();
-        for (int i = count(r, 2 * Long.BYTES); i > 0; i--) {
-            runs.add(new PageRun(r.int64(), r.int64()));
-        }
-        return runs;
-    }
-
-    private static void usage(FrameWriter w, ResourceUsage u) {
-        w.putLong(u.clockNanos()).putLong(u.userMicros()).putLong(u.systemMicros());
-        w.putLong(u.maxResidentKilobytes());
-        u.counts().forEach(w::putLong);
-    }
-
-    private static ResourceUsage usage(FrameReader r) throws FrameException {
-        long clock = r.int64();
-        long user = r.int64();
-        long system = r.int64();
-        long resident = r.int64();
-        List<Long> counts = new ArrayList<>();
-        for (int i = 0; i < ResourceUsage.COUNTS; i++) {
-            counts.add(r.int64());
-        }
-        return new ResourceUsage(clock, user, system, resident, counts);
-    }
-
-    /**
-     * Encodes an image for the journal. Omits the timers, because the home node's kernel still has the timers of the
-     * deputy.
-     */
-    public static byte[] journalImage(ProcessImage image) {
-        FrameWriter w = writer();
-        state(w, new CapturedProcess(image, List.of(), List.of()));
-        return w.payload();
-    }
-
-    private static void state(FrameWriter w, CapturedProcess c) {
-        ProcessImage p = c.image();
-        w.putInt(p.pid()).putLong(p.scratchBase()).putInt(p.scratchSlots());
-        w.putInt(p.threads().size());
-        p.threads().forEach(t -> thread(w, t));
-        mappings(w, p.mappings());
-        w.putBytes(p.signalActions());
-        w.putInt(p.memoryMap().size());
-        p.memoryMap().forEach(w::putLong);
-        w.putBytes(p.auxiliaryVector());
-        blocks(w, p.pending());
-        w.putString(p.name());
-        runs(w, c.pageRuns());
-        mappings(w, c.wholeMappings());
-        p.threads().forEach(t -> scheduling(w, t.scheduling()));
-        w.putLong(p.clockNanos());
-    }
-
-    /**
-     * Decodes an image from the journal. Also decodes images of the previous release.
-     *
-     * @param withScheduling whether the image contains the scheduling settings of the threads
-     */
-    public static ProcessImage journalImage(FrameReader r, boolean withScheduling) throws FrameException {
-        ProcessImage image = state(r, withScheduling).image();
-        r.requireEnd();
-        return image;
-    }
-
-    private static CapturedProcess state(FrameReader r, boolean withScheduling) throws FrameException {
-        int pid = r.int32();
-        long base = r.int64();
-        int slots = r.int32();
-        List<ThreadImage> threads = new ArrayList<>();
-        for (int i = count(r, 64); i > 0; i--) {
-            threads.add(thread(r));
-        }
-        List<Vma> mappings = mappings(r);
-        byte[] actions = r.bytes(MAX_BLOCK_BYTES);
-        List<Long> memoryMap = new ArrayList<>();
-        for (int i = count(r, 8); i > 0; i--) {
-            memoryMap.add(r.int64());
-        }
-        byte[] auxv = r.bytes(MAX_BLOCK_BYTES);
-        List<byte[]> pending = blocks(r);
-        String name = r.string(MAX_TEXT_BYTES);
-        List<PageRun> runs = runs(r);
-        List<Vma> whole = mappings(r);
-        for (int i = 0; withScheduling && i < threads.size(); i++) {
-            threads.set(i, threads.get(i).withScheduling(scheduling(r)));
-        }
-        long clock = withScheduling ? r.int64() : 0;
-        ProcessImage image = new ProcessImage(
-                pid,
-                base,
-                slots,
-                threads,
-                mappings,
-                actions,
-                memoryMap,
-                auxv,
-                pending,
-                name,
-                clock,
-                List.of(),
-                List.of(),
-                ProcessSettings.NONE);
-        return new CapturedProcess(image, runs, whole);
-    }
-
-    /**
      * Reads the number of elements of a list. Fails if the rest of the frame is too short for this number of elements
      * with at least {@code bytesEach} bytes each.
      */
-    private static int count(FrameReader r, int bytesEach) throws FrameException {
+    static int count(FrameReader r, int bytesEach) throws FrameException {
         int count = r.int32();
         if (count < 0 || (long) count * bytesEach > r.remaining()) {
             throw new FrameException(
                     FrameException.Problem.OVERSIZED, "a list of " + count + " in " + r.remaining() + " bytes");
         }
         return count;
-    }
-
-    private static void thread(FrameWriter w, ThreadImage t) {
-        w.putInt(t.tid());
-        for (long value : t.registers().toArray()) {
-            w.putLong(value);
-        }
-        w.putBytes(t.extendedState()).putLong(t.signalMask());
-        w.putLong(t.rseqAddress()).putInt(t.rseqLength()).putLong(t.rseqSignature());
-        w.putLong(t.robustList()).putLong(t.robustLength()).putLong(t.clearTid());
-        w.putLong(t.altStackPointer()).putInt(t.altStackFlags()).putLong(t.altStackBytes());
-        blocks(w, t.pending());
-    }
-
-    private static ThreadImage thread(FrameReader r) throws FrameException {
-        int tid = r.int32();
-        long[] registers = new long[Registers.COUNT];
-        for (int i = 0; i < registers.length; i++) {
-            registers[i] = r.int64();
-        }
-        byte[] extended = r.bytes(MAX_BLOCK_BYTES);
-        return new ThreadImage(
-                tid,
-                new Registers(registers),
-                extended,
-                r.int64(),
-                r.int64(),
-                r.int32(),
-                r.int64(),
-                r.int64(),
-                r.int64(),
-                r.int64(),
-                r.int64(),
-                r.int32(),
-                r.int64(),
-                blocks(r),
-                ThreadScheduling.NONE);
-    }
-
-    private static void timer(FrameWriter w, ThreadTimer t) {
-        w.putInt(t.id()).putInt(t.clock()).putInt(t.signal()).putLong(t.value()).putInt(t.tid());
-        w.putLong(t.intervalNanos()).putLong(t.remainingNanos());
-    }
-
-    private static void scheduling(FrameWriter w, ThreadScheduling m) {
-        w.putBytes(m.attributes()).putBytes(m.processorMask()).putLong(m.timerSlackNanos());
-    }
-
-    private static ThreadScheduling scheduling(FrameReader r) throws FrameException {
-        return new ThreadScheduling(r.bytes(MAX_BLOCK_BYTES), r.bytes(MAX_BLOCK_BYTES), r.int64());
-    }
-
-    private static void mappings(FrameWriter w, List<Vma> mappings) {
-        w.putInt(mappings.size());
-        for (Vma v : mappings) {
-            w.putLong(v.start()).putLong(v.end()).putU8(v.protection()).putBoolean(v.shared());
-            w.putLong(v.offset()).putString(v.device()).putLong(v.inode()).putString(v.path());
-            w.putInt(v.flags());
-        }
-    }
-
-    private static List<Vma> mappings(FrameReader r) throws FrameException {
-        List<Vma> mappings = new ArrayList<>();
-        for (int i = count(r, 46); i > 0; i--) {
-            mappings.add(new Vma(
-                    r.int64(),
-                    r.int64(),
-                    r.u8(),
-                    r.bool(),
-                    r.int64(),
-                    r.string(MAX_TEXT_BYTES),
-                    r.int64(),
-                    r.string(MAX_TEXT_BYTES),
-                    r.int32()));
-        }
-        return mappings;
-    }
-
-    private static void blocks(FrameWriter w, List<byte[]> blocks) {
-        w.putInt(blocks.size());
-        blocks.forEach(w::putBytes);
-    }
-
-    private static List<byte[]> blocks(FrameReader r) throws FrameException {
-        List<byte[]> blocks = new ArrayList<>();
-        for (int i = count(r, 4); i > 0; i--) {
-            blocks.add(r.bytes(MAX_BLOCK_BYTES));
-        }
-        return blocks;
     }
 }

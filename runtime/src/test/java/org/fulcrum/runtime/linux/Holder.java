@@ -14,7 +14,7 @@ import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
-import org.fulcrum.runtime.wire.Wire;
+import org.fulcrum.runtime.wire.ImageCodec;
 
 /**
  * A program that controls a process as a runtime does, until a test kills the program. Normally it freezes, captures
@@ -99,14 +99,14 @@ public final class Holder implements HomeProcess.CrashRecord {
     }
 
     static ProcessImage readRecord(Path recordFile) throws IOException {
-        return Wire.journalImage(new FrameReader(Files.readAllBytes(recordFile)), true);
+        return ImageCodec.journalImage(new FrameReader(Files.readAllBytes(recordFile)), true);
     }
 
     @Override
     public void saveUndo(ProcessImage undo) {
         try {
             Path newFile = recordFile.resolveSibling(recordFile.getFileName() + ".next");
-            Files.write(newFile, Wire.journalImage(undo));
+            Files.write(newFile, ImageCodec.journalImage(undo));
             Files.move(newFile, recordFile, StandardCopyOption.ATOMIC_MOVE);
             if (reportsSaves) {
                 System.out.println("saved");

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.core.residency.Takeover;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.ThreadScheduling;
+import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.Wire;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +47,7 @@ class JournalTest {
                 ThreadScheduling.NONE);
         ProcessImage image = new ProcessImage(
                 PID, 1L << 40, 64, List.of(thread), List.of(), new byte[0], List.of(), new byte[0], List.of(), "x");
-        return Wire.journalImage(image);
+        return ImageCodec.journalImage(image);
     }
 
     /** Encodes an entry. The fields have the order of version 2, which release 1b1cbce writes. */
@@ -79,7 +80,7 @@ class JournalTest {
         Journal.Entry previous = read(encodeEntry(2, Arrays.copyOf(current, current.length - VERSION_3_BYTES)));
         assertEquals(123, previous.startTicks());
         assertEquals(7, previous.epoch());
-        assertArrayEquals(current, Wire.journalImage(previous.image()));
+        assertArrayEquals(current, ImageCodec.journalImage(previous.image()));
         assertEquals(
                 previous.image().tids(), read(encodeEntry(3, current)).image().tids());
     }

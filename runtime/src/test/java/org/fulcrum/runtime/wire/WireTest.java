@@ -15,6 +15,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that data of a move is decoded as it was encoded, and that damaged data is rejected with limited memory. */
 class WireTest {
-    private static Wire.CapturedProcess createCapturedProcess() {
+    private static CapturedProcess createCapturedProcess() {
         long[] registers = new long[Registers.COUNT];
         for (int i = 0; i < registers.length; i++) {
             registers[i] = 0x1111L * i - 7;
@@ -67,24 +68,24 @@ class WireTest {
                         new byte[] {9},
                         List.of(),
                         "x")
-                .withSettings(new ProcessSettings(0b1010, 2, List.of(new ProcessSettings.ProcessorTimer(1, 5, 3))))
+                .withSettings(new ProcessSettings(
+                        0b1010, 2, List.of(new ProcessSettings.ProcessorTimer(1, 5, 3)), false, true))
                 .withTimers(List.of(new ThreadTimer(7, 1, 32, -1L, 58, 10, 5)))
                 .withOpenMemory(
                         List.of(new OpenMemory(99, 1L << 33, List.of(4, 5), List.of(new PageRun(0x5000, 0x7000)))));
         ResourceUsage used = new ResourceUsage(5, 6, 7, 8, Collections.nCopies(ResourceUsage.COUNTS, 9L));
-        return new Wire.CapturedProcess(
+        return new CapturedProcess(
                 image,
                 List.of(new PageRun(0x1000, 0x2000)),
                 List.of(code),
-                new ProcessUsage(used, Map.of(57, used.plus(used))),
-                false);
+                new ProcessUsage(used, Map.of(57, used.plus(used))));
     }
 
     @Test
     void capturedProcessIsDecodedAsItWasEncoded() throws FrameException {
-        byte[] bytes = Wire.capturedProcess(createCapturedProcess());
-        Wire.CapturedProcess decoded = Wire.capturedProcess(new FrameReader(bytes));
-        assertArrayEquals(bytes, Wire.capturedProcess(decoded));
+        byte[] bytes = ImageCodec.capturedProcess(createCapturedProcess());
+        CapturedProcess decoded = ImageCodec.capturedProcess(new FrameReader(bytes));
+        assertArrayEquals(bytes, ImageCodec.capturedProcess(decoded));
         assertEquals(createCapturedProcess().usage(), decoded.usage());
         assertEquals(createCapturedProcess().pageRuns(), decoded.pageRuns());
         assertEquals(createCapturedProcess().image().mappings(), decoded.image().mappings());
@@ -118,18 +119,18 @@ class WireTest {
 
     @Property
     void truncatedImageIsRejected(@ForAll @IntRange(min = 0, max = 2900) int length) {
-        byte[] complete = Wire.capturedProcess(createCapturedProcess());
+        byte[] complete = ImageCodec.capturedProcess(createCapturedProcess());
         byte[] truncated = java.util.Arrays.copyOf(complete, Math.min(length, complete.length - 1));
-        assertThrows(IOException.class, () -> Wire.capturedProcess(new FrameReader(truncated)));
+        assertThrows(IOException.class, () -> ImageCodec.capturedProcess(new FrameReader(truncated)));
     }
 
     @Property
     void damagedImageIsDecodedOrRejectedWithMessage(
             @ForAll @IntRange(min = 0, max = 2900) int index, @ForAll byte value) {
-        byte[] bytes = Wire.capturedProcess(createCapturedProcess());
+        byte[] bytes = ImageCodec.capturedProcess(createCapturedProcess());
         bytes[index % bytes.length] = value;
         try {
-            Wire.capturedProcess(new FrameReader(bytes));
+            ImageCodec.capturedProcess(new FrameReader(bytes));
         } catch (FrameException rejection) {
             if (rejection.getMessage() == null) {
                 fail("the exception has no message");
