@@ -198,8 +198,8 @@ class MovedMemoryTest {
         move(pid, "n2");
         String directory = Programs.DIRECTORY + "/reader/";
         Files.writeString(home.file(directory + "text"), "new", StandardOpenOption.WRITE);
-        assertEquals("n1", node(pid));
         Waits.until("the program sees the new text", TIMEOUT, () -> Files.exists(home.file(directory + "seen")));
+        Waits.until("the program is at home", TIMEOUT, () -> node(pid).equals("n1"));
         end(pid);
     }
 

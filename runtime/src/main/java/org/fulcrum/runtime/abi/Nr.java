@@ -67,6 +67,9 @@ public final class Nr {
     /** mremap(2). */
     public static final int MREMAP = 25;
 
+    /** msync(2). */
+    public static final int MSYNC = 26;
+
     /** mincore(2). */
     public static final int MINCORE = 27;
 

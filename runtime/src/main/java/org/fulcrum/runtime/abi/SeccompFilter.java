@@ -161,7 +161,7 @@ public final class SeccompFilter {
             }
             case SELF -> allowValues(rule.nr(), rule.threadArgument(), List.of(0, pid));
             case COUNTED, FORWARD, HOME -> allowValues(rule.nr(), rule.selectorArgument(), nativeValues);
-            case OWN, POLICY, BOTH, EXIT, END -> {} // these calls raise a notification
+            case OWN, POLICY, LOCKING, BOTH, EXIT, END -> {} // these calls raise a notification
         }
     }
 

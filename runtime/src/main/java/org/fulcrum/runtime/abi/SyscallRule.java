@@ -59,6 +59,8 @@ public record SyscallRule(
         ANONYMOUS("native/anonymous"),
         /** Answered on the host, which adds the resources that the process has used on other nodes. */
         COUNTED("native/counted"),
+        /** Locks memory on the host. If the body lacks the program's right to do so, the process returns home. */
+        LOCKING("native/locking"),
         /**
          * Creates a thread on the host, with the thread id of its mirror. To create a process, the program returns
          * home.
@@ -113,7 +115,7 @@ public record SyscallRule(
         public boolean raisesNotification() {
             return switch (this) {
                 case NATIVE, THREAD, ANSWERED, ABSENT -> false;
-                case ANONYMOUS, COUNTED, FORWARD, OWN, SELF, POLICY, BOTH, EXIT, END, HOME -> true;
+                case ANONYMOUS, COUNTED, LOCKING, FORWARD, OWN, SELF, POLICY, BOTH, EXIT, END, HOME -> true;
             };
         }
 

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
+import org.fulcrum.runtime.wire.MissingFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +71,7 @@ final class BodyCapture {
         var image = mail.imageForMove(
                 body.capture(slots, sleeps, pendingCalls.takeInterruptedTransfers(), pendingCalls.socketTimeouts()));
         mail.seal(); // must precede the page scan: senders no longer write to a sealed mailbox
-        Map<Vma, Long> wholeMappings = host.wholeMappings(image.mappings(), missing);
+        Map<Vma, Long> wholeMappings = MissingFiles.wholeMappings(body.localPid(), image.mappings(), missing);
         CapturedProcess capture = new CapturedProcess(
                 image,
                 body.changedPages(image, wholeMappings),

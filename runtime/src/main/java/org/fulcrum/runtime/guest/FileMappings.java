@@ -106,7 +106,8 @@ final class FileMappings {
             } else if ((flags & CallLayout.MAPPING_PART) != 0) {
                 storePart(call, result, buffer);
             } else {
-                finish(call, result < 0 ? result : UNAVAILABLE);
+                // ENOMEM: the runtime's memory in the deputy counts towards the program's limits.
+                finish(call, result < 0 && result != -Errno.ENOMEM ? result : UNAVAILABLE);
             }
         });
     }

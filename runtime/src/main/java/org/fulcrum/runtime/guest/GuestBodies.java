@@ -2,9 +2,7 @@ package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -12,10 +10,8 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.mailbox.Mailboxes;
-import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.Frames;
-import org.fulcrum.runtime.wire.MissingFiles;
 import org.fulcrum.runtime.wire.StreamServer;
 
 /** All bodies that this node hosts. Thread-safe. */
@@ -130,10 +126,6 @@ public final class GuestBodies implements AutoCloseable {
 
     FrameStream openPages(String host, int port, String token) throws IOException {
         return server.client().open(host, port, token, Frames.PURPOSE_PAGES);
-    }
-
-    Map<Vma, Long> wholeMappings(List<Vma> mappings, List<String> missing) {
-        return new LinkedHashMap<>(MissingFiles.wholeMappings(mappings, missing));
     }
 
     void reportChange() {

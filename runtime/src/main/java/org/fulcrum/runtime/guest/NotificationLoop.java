@@ -139,6 +139,7 @@ final class NotificationLoop {
                             id); // safe: no other thread can change these arguments, which are numbers
                 }
             }
+            case LOCKING -> PolicyCalls.lockMemory(context, id, hostTid, rule, arguments.clone());
             case COUNTED -> usageCalls.answerUsage(id, hostTid, arguments);
             case FORWARD, BOTH, EXIT, END -> forward(id, hostTid, nr, rule);
             case ANONYMOUS -> mapFile(id, hostTid, nr, rule);

@@ -4,8 +4,9 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.SyscallRule;
 
 /**
- * Executes calls that change the scheduling policy of the program's threads. A body lacks the program's rights, such as
- * CAP_SYS_NICE and RLIMIT_RTPRIO. So if this node's kernel refuses a call, the program comes home and makes it there.
+ * Executes calls that change the scheduling policy of the program's threads, or lock its memory. A body lacks the
+ * program's rights, such as CAP_SYS_NICE, RLIMIT_RTPRIO and CAP_IPC_LOCK. So if this node's kernel refuses a call, the
+ * program comes home and makes it there.
  */
 final class PolicyCalls {
     private PolicyCalls() {}
@@ -22,11 +23,28 @@ final class PolicyCalls {
         }
         context.answerOnTracer(hostTid, notification, () -> {
             long result = context.body().callByCourier(rule.nr(), withThread);
-            if (result == -Errno.EPERM) {
-                context.returnForCall(hostTid, notification, rule.name());
+            answer(context, notification, hostTid, rule, result, result == -Errno.EPERM);
+        });
+    }
+
+    /** Executes mlock(2) or a similar call. The courier is needed only if the body has a lower limit than at home. */
+    static void lockMemory(BodyContext context, long notification, int hostTid, SyscallRule rule, long[] arguments) {
+        context.answerOnTracer(hostTid, notification, () -> {
+            if (context.body().hasLockLimitOfHome()) {
+                context.notifications().continueCall(notification);
             } else {
-                context.notifications().answer(notification, result);
+                long result = context.body().callByCourier(rule.nr(), arguments);
+                answer(context, notification, hostTid, rule, result, result == -Errno.EPERM || result == -Errno.ENOMEM);
             }
         });
+    }
+
+    private static void answer(
+            BodyContext context, long notification, int hostTid, SyscallRule rule, long result, boolean refused) {
+        if (refused) {
+            context.returnForCall(hostTid, notification, rule.name());
+        } else {
+            context.notifications().answer(notification, result);
+        }
     }
 }

@@ -153,12 +153,21 @@ final class Results {
             pendingCalls.answerRestart(call.hostTid(), call.notification(), result);
         } else if (call.nr() == Nr.TIMES && result >= 0) {
             usageCalls.answerTimes(call, result);
-        } else if (signals.hasUndelivered()) {
-            // Answer only after the signals that have arrived are in the body's queue.
-            context.body().tracer().post(() -> notifications.answer(call.notification(), result));
+        } else if (maySucceedAtHome(call.nr(), result)) {
+            context.returnForCall(
+                    call.hostTid(), call.notification(), call.rule().name());
         } else {
-            notifications.answer(call.notification(), result);
+            signals.answerAfterSignals(call, result);
         }
+    }
+
+    /**
+     * Returns whether a call may have failed only because the program is away. The deputy has descriptors of the
+     * runtime. Also, a file with a lease of the home node cannot be opened for writing with O_NONBLOCK.
+     */
+    private static boolean maySucceedAtHome(int nr, long result) {
+        return result == -Errno.EMFILE
+                || result == -Errno.EAGAIN && (nr == Nr.OPEN || nr == Nr.OPENAT || nr == Nr.OPENAT2);
     }
 
     /**

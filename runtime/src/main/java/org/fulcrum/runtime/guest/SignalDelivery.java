@@ -79,9 +79,17 @@ final class SignalDelivery {
         });
     }
 
-    /** Returns whether signals have arrived that are not in the body's queue yet. */
-    boolean hasUndelivered() {
-        return undelivered.get() > 0;
+    /**
+     * Answers a thread's call after all signals that have arrived are in the body's queue. This includes signals that
+     * were held back for the thread.
+     */
+    void answerAfterSignals(PendingCall call, long result) {
+        deliverHeldSignals(call.hostTid());
+        if (undelivered.get() > 0) {
+            body.tracer().post(() -> notifications.answer(call.notification(), result));
+        } else {
+            notifications.answer(call.notification(), result);
+        }
     }
 
     private void deliver(byte[] info) {
@@ -262,11 +270,14 @@ final class SignalDelivery {
      */
     void deliverHeldSignals(int hostTid) {
         if (tracing.hasHeldSignals(hostTid)) {
+            undelivered.incrementAndGet();
             body.tracer().post(() -> {
                 try {
                     tracing.deliverHeldSignals(hostTid);
                 } catch (KernelException e) {
                     LOG.warn(LogEvent.GUEST_DISTURBED, "signal lost for guest {}: {}", context.key(), e.getMessage());
+                } finally {
+                    undelivered.decrementAndGet();
                 }
                 cancelIfSignalled(hostTid);
             });

@@ -18,6 +18,7 @@ final class ArrivalSettings {
     private final ProcessSettings settings;
     private final Map<Integer, Affinity> affinities = new HashMap<>();
     private int deferredLocks;
+    private boolean mayLock;
 
     /**
      * Processors of a thread at its arrival, as in {@link ThreadScheduling#processorMask}.
@@ -49,8 +50,14 @@ final class ArrivalSettings {
      *     would make them fail
      */
     void apply(boolean mayLock) {
+        this.mayLock = mayLock;
         deferredLocks = mayLock ? 0 : settings.futureLocks();
         new SettingsCalls(process).apply(process.courier(), mayLock ? settings : settings.withFutureLocks(0));
+    }
+
+    /** Returns whether the body may lock as much memory as the program at home. */
+    boolean mayLock() {
+        return mayLock;
     }
 
     /** Records that the program has ended the locking of new mappings. */

@@ -227,6 +227,11 @@ public final class Body implements AutoCloseable {
         arrival().apply(mayLock);
     }
 
+    /** Returns whether the body may lock as much memory as the program at home. Must run on the tracer thread. */
+    public boolean hasLockLimitOfHome() {
+        return arrival().mayLock();
+    }
+
     /** Records that the program calls munlockall(2), so that the next node does not lock its new mappings. */
     public void endFutureLocks() {
         tracer.post(() -> arrival().dropDeferredLocks());

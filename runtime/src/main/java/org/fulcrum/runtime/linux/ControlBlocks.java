@@ -83,7 +83,7 @@ public final class ControlBlocks {
     public void listenFor(int slot, int listenerTid, long signals) {
         ByteBuffer value = ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(signals);
         memory.write(pid, address(slot) + CONTROL_SIGNALS, value.array());
-        Signals.sendToThread(pid, listenerTid, Signals.CANCEL);
+        Signals.cancel(pid, listenerTid);
     }
 
     /** Asks the listener in a slot to end. */

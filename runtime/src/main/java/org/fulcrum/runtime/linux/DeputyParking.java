@@ -140,6 +140,7 @@ public final class DeputyParking {
         process.stash().clear(); // its signals are in the image or in the signal log
         freeMemory(process);
         long scratch = process.injection().scratch();
+        HomecomingRoom.restoreSlots(process, scratch + ParasiteLayout.regionBytes(image.scratchSlots()));
         Mirrors mirrors = new Mirrors(process.pid(), scratch, image.scratchSlots());
         for (int i = 0; i < tids.size(); i++) {
             int slot = mirrors.reserveSlot();
@@ -216,12 +217,12 @@ public final class DeputyParking {
     static void freeMemory(TracedProcess process) {
         List<Step> steps = new ArrayList<>();
         long[] argumentPages = argumentPages(process.pid());
-        List<Vma> mappings = process.mappings();
+        List<Vma> mappings = process.mappingsWithFlags();
         Set<Vma> objects = SharedObject.allMappings(SharedObject.of(mappings));
         for (Vma v : mappings) {
             if (objects.contains(v)) {
                 steps.add(Step.tolerant("munmap", Nr.MUNMAP, v.start(), v.length())); // recreated at homecoming
-            } else if (!v.kernelOwned() && !v.shared()) {
+            } else if (!v.kernelOwned() && !v.shared() && !SealedPages.isUnchangeable(v)) {
                 addFreeStep(steps, v.start(), Math.clamp(argumentPages[0], v.start(), v.end()));
                 addFreeStep(steps, Math.clamp(argumentPages[1], v.start(), v.end()), v.end());
             } else if (v.sharedMemory() && !v.javaCounters()) {
@@ -420,7 +421,7 @@ public final class DeputyParking {
         NativeMemory poll = new NativeMemory(8);
         long deadline = System.nanoTime() + LISTENER_TIMEOUT_NANOS;
         while (System.nanoTime() - deadline < 0) {
-            Signals.sendToThread(process.pid(), deputy.listenerTid(), Signals.CANCEL);
+            Signals.cancel(process.pid(), deputy.listenerTid());
             poll.putInt(0, deputy.listenerSocket());
             poll.putInt(4, POLLIN);
             Kernel.call(Nr.POLL, poll.address(), 1, 1);

@@ -42,7 +42,7 @@ final class GuardPages {
     static List<Vma> split(Vma v, List<PageRun> guards) {
         List<Vma> parts = new ArrayList<>();
         long from = v.start();
-        for (PageRun g : v.shared() ? List.<PageRun>of() : guards) {
+        for (PageRun g : v.mailbox() ? List.<PageRun>of() : guards) {
             if (v.overlaps(g.start(), g.end())) {
                 Vma guard = v.slice(g.start(), g.end());
                 if (from < guard.start()) {

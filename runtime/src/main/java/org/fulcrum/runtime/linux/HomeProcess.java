@@ -26,6 +26,7 @@ public final class HomeProcess implements AutoCloseable {
     private final TracedProcess process;
 
     private final SleepTimes sleeps;
+    private final HomecomingRoom room;
 
     /** The process's descriptor table, read while the process is captured and sent; null before that. */
     private volatile @Nullable CompletableFuture<DescriptorTable> descriptors;
@@ -34,6 +35,7 @@ public final class HomeProcess implements AutoCloseable {
         this.tracer = tracer;
         this.process = process;
         this.sleeps = sleeps;
+        room = new HomecomingRoom(process);
     }
 
     /**
@@ -257,6 +259,7 @@ public final class HomeProcess implements AutoCloseable {
     public Deputy park(ProcessImage image) {
         Map<Integer, Long> signalMasks = descriptors().signalMasks();
         Deputy deputy = tracer.call(() -> DeputyParking.park(process, image, signalMasks));
+        tracer.run(room::restoreLimits);
         tracer.close();
         return deputy;
     }
@@ -332,6 +335,7 @@ public final class HomeProcess implements AutoCloseable {
     public void layOut(ProcessImage image, List<PageRun> runs) {
         tracer.run(() -> {
             process.call(process.leader(), Nr.MUNLOCKALL); // the program may have unlocked memory while it was away
+            room.make(image);
             readFiles = new ReadOnlyFiles(process);
             usageHooks = new UsageHooks(process, image);
             MemoryLayout memory = new MemoryLayout(
@@ -353,19 +357,21 @@ public final class HomeProcess implements AutoCloseable {
         PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.RECEIVE, destination, progress);
     }
 
+    /** Gives the mappings their final protections and files. All pages must have arrived. */
+    public void finishMemory(ProcessImage captured) {
+        tracer.run(() -> {
+            Objects.requireNonNull(layout).finish();
+            Objects.requireNonNull(readFiles).restore(captured);
+        });
+    }
+
     /**
-     * Resumes the program at home, untraced. All its pages must have arrived.
+     * Resumes the program at home, untraced. Must follow {@link #finishMemory}.
      *
      * @param usedAway usage of the program that this node's kernel has not counted
      */
     public void resume(ProcessImage captured, ProcessUsage usedAway, CrashRecord record) {
         tracer.run(() -> {
-            if (layout != null) {
-                layout.finish();
-            }
-            if (readFiles != null) {
-                readFiles.restore(captured);
-            }
             ProcessImage image = new UnstartedTransfers(process)
                     .withBegunTransfers(new InterruptedWaits(process).withTimeoutsAfterMove(captured));
             if (usageHooks != null) {
@@ -376,6 +382,7 @@ public final class HomeProcess implements AutoCloseable {
             threads.restoreKernelState();
             new ThreadTimers(process).start(image);
             new SettingsCalls(process).apply(process.leader(), image.settings());
+            room.restoreLimits();
             SignalRequeue signals = new SignalRequeue(process);
             signals.clearTable();
             // This is the commit: from now on, the program is the process at home and no longer the body on the host.

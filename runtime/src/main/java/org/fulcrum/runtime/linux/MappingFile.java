@@ -3,13 +3,14 @@ package org.fulcrum.runtime.linux;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.Vma;
 
-/** Opens the file behind a mapping of another process. */
-final class MappingFile {
+/** Reaches the file behind a mapping of another process. */
+public final class MappingFile {
     private static final int AT_CWD = -100;
     private static final int O_NONBLOCK_CLOEXEC = 0x800 | 0x8_0000;
 
@@ -20,9 +21,33 @@ final class MappingFile {
      * (proc(5)). So a runtime without root uses the path, and gets EPERM for a file that has no path.
      */
     static int open(int pid, Vma mapping) {
-        int fd = open("/proc/" + pid + "/map_files/" + Long.toHexString(mapping.start()) + "-"
-                + Long.toHexString(mapping.end()));
+        int fd = open(link(pid, mapping).toString());
         return fd == -Errno.EPERM && Kernel.call(Nr.GETEUID) != 0 && isAtItsPath(mapping) ? open(mapping.path()) : fd;
+    }
+
+    /** Returns the size of the file in bytes, also if the file was deleted. Does not open the file. */
+    public static long size(int pid, Vma mapping) throws IOException {
+        return Files.size(mapping.deleted() ? link(pid, mapping) : ProcFs.file(mapping.path()));
+    }
+
+    /** Returns the entry in /proc/PID/map_files. The mapping may be a part that {@link GuardPages} has split off. */
+    private static Path link(int pid, Vma mapping) {
+        Path exact = exactLink(pid, mapping);
+        try {
+            return Files.notExists(exact, LinkOption.NOFOLLOW_LINKS)
+                    ? ProcFs.mappings(pid).stream()
+                            .filter(v -> v.overlaps(mapping.start(), mapping.end()) && v.inode() == mapping.inode())
+                            .findFirst()
+                            .map(whole -> exactLink(pid, whole))
+                            .orElse(exact)
+                    : exact;
+        } catch (IOException ended) {
+            return exact;
+        }
+    }
+
+    private static Path exactLink(int pid, Vma v) {
+        return Path.of("/proc/" + pid + "/map_files/" + Long.toHexString(v.start()) + "-" + Long.toHexString(v.end()));
     }
 
     private static boolean isAtItsPath(Vma mapping) {

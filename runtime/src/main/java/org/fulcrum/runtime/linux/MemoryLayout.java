@@ -45,6 +45,7 @@ final class MemoryLayout {
     private final List<PageRun> runs;
     private final List<Vma> missingFiles;
     private final HomeVdso vdso;
+    private final FileCopies copies;
     private List<ProtectionOverrides.ProtectedRange> protectedRanges = List.of();
     private List<Vma> earlierMappings = List.of();
     private SealedPages sealed;
@@ -58,6 +59,7 @@ final class MemoryLayout {
         this.runs = runs;
         this.missingFiles = missingFiles;
         this.vdso = vdso;
+        copies = new FileCopies(process);
         sealed = new SealedPages(process, List.of());
     }
 
@@ -71,8 +73,9 @@ final class MemoryLayout {
         boolean isNewVessel = bodyFiles.isPresent();
         List<Vma> current = process.mappingsWithFlags();
         List<Vma> existing = current.stream().filter(v -> !v.kernelOwned()).toList();
+        List<Vma> copied = FileCopies.select(missingFiles);
         List<Vma> wanted = image.mappings().stream()
-                .filter(v -> !v.kernelOwned())
+                .filter(v -> !v.kernelOwned() && !copied.contains(v))
                 .map(v -> missingFiles.contains(v) ? v.asMemory() : v)
                 .toList();
         if (isNewVessel) {
@@ -101,6 +104,7 @@ final class MemoryLayout {
         }
         supply.ifPresent(s -> process.descriptors().close(s.channel().processFd()));
         objects.forEach(new SharedObjects(process, image.openMemory(), !isNewVessel)::map);
+        copied.forEach(copies::create); // after the objects, which need certain descriptor numbers
         makeWritable(wanted);
     }
 
@@ -276,7 +280,7 @@ final class MemoryLayout {
      * (PR_SET_MM_MAP).
      */
     void finish() {
-        List<Step> steps = new ArrayList<>();
+        List<Step> steps = new ArrayList<>(copies.finishSteps());
         protectedRanges.forEach(o -> steps.add(protect(o, o.protection())));
         steps.addAll(ProtectionKeys.finishSteps(image, earlierMappings));
         for (Vma v : image.mappings()) {

@@ -318,7 +318,7 @@ public final class Mirrors implements AutoCloseable {
 
     /** Interrupts a blocked call of a mirror. The call ends with EINTR, unless it has a result already. */
     public void cancel(Mirror mirror) {
-        Signals.sendToThread(pid, mirror.tid(), Signals.CANCEL);
+        Signals.cancel(pid, mirror.tid());
     }
 
     /**

@@ -110,11 +110,17 @@ public final class ProcFs {
      */
     public static List<Vma> mappingsWithFlags(int pid) throws IOException {
         List<Vma> mappings = new ArrayList<>();
+        boolean hasOwnPages = false;
         try (BufferedReader lines = Files.newBufferedReader(path(pid, "smaps"), StandardCharsets.ISO_8859_1)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith(FLAGS)) {
-                    int flags = mappings.getLast().flags() | VmaFlag.bits(line.substring(FLAGS.length()));
-                    mappings.set(mappings.size() - 1, mappings.getLast().withFlags(flags));
+                    Vma v = mappings.getLast(); // the flags are the last line of a mapping
+                    int unchanged = v.fileBacked() && !v.shared() && !hasOwnPages ? VmaFlag.UNCHANGED.bit() : 0;
+                    int flags = v.flags() | unchanged | VmaFlag.bits(line.substring(FLAGS.length()));
+                    mappings.set(mappings.size() - 1, v.withFlags(flags));
+                    hasOwnPages = false;
+                } else if (line.startsWith("Anonymous:") || line.startsWith("Swap:")) {
+                    hasOwnPages |= !line.endsWith(" 0 kB");
                 } else if (line.startsWith(PROTECTION_KEY)) {
                     int key = Integer.parseInt(
                             line.substring(PROTECTION_KEY.length()).strip());

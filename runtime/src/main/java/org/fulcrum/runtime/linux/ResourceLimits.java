@@ -14,19 +14,19 @@ import org.fulcrum.runtime.platform.ProcessorClock;
  */
 public final class ResourceLimits {
     private static final int RLIMIT_CPU = 0;
-    private static final int RLIMIT_DATA = 2;
+    static final int RLIMIT_DATA = 2;
     private static final int RLIMIT_STACK = 3;
     private static final int RLIMIT_CORE = 4;
     private static final int RLIMIT_RSS = 5;
     private static final int RLIMIT_MEMLOCK = 8;
-    private static final int RLIMIT_AS = 9;
+    static final int RLIMIT_AS = 9;
     private static final int RLIMIT_SIGPENDING = 11;
     private static final int[] BODY_LIMITS = {
         RLIMIT_DATA, RLIMIT_STACK, RLIMIT_RSS, RLIMIT_MEMLOCK, RLIMIT_AS, RLIMIT_SIGPENDING, RLIMIT_CORE, RLIMIT_CPU
     };
 
     private static final int RLIMIT_FSIZE = 1;
-    private static final int RLIMIT_NOFILE = 7;
+    static final int RLIMIT_NOFILE = 7;
     private static final long UNLIMITED = -1;
     private static final int NAME_COLUMNS = 26;
     private static final int LIMIT_BYTES = 16;
@@ -150,7 +150,8 @@ public final class ResourceLimits {
         return set(pid, resource, forBody(resource, soft, usedNanos), forBody(resource, hard, usedNanos));
     }
 
-    private static boolean set(int pid, long resource, long soft, long hard) {
+    /** Sets a limit of a process. Returns false if this runtime may not do so. */
+    static boolean set(int pid, long resource, long soft, long hard) {
         NativeMemory limit = new NativeMemory(LIMIT_BYTES);
         limit.putLong(0, soft);
         limit.putLong(8, hard);

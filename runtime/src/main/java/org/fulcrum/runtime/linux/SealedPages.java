@@ -28,9 +28,12 @@ final class SealedPages {
      */
     SealedPages(TracedProcess process, List<Vma> mappings) {
         this.process = process;
-        sealed = mappings.stream()
-                .filter(v -> v.has(VmaFlag.SEALED) && !v.writable())
-                .toList();
+        sealed = mappings.stream().filter(SealedPages::isUnchangeable).toList();
+    }
+
+    /** Returns whether a mapping is such memory. A deputy must keep its pages, because it cannot receive them again. */
+    static boolean isUnchangeable(Vma v) {
+        return v.has(VmaFlag.SEALED) && !v.writable();
     }
 
     /** Returns the given pages without the sealed ones. */

@@ -105,7 +105,9 @@ final class SignalRequeue {
         process.stash().clear();
         Table before = table();
         Table after = before;
-        if (process.threads().size() == 1) { // the thread's own queue is served first, before newer signals
+        // The thread's own queue is served first, before newer signals. A body has no newer signals, and its runtime
+        // searches the queue of the process for those of timers.
+        if (process.threads().size() == 1 && process.courier() == 0) {
             List<byte[]> all = new ArrayList<>();
             merged.threads().forEach(t -> all.addAll(t.pending()));
             all.addAll(merged.pending());

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 
 /** Numbers of the signals that the runtime uses, and methods that send signals (signal(7)). Thread-safe. */
@@ -73,6 +74,14 @@ public final class Signals {
         return Kernel.call(Nr.TGKILL, pid, tid, signal);
     }
 
+    /** Sends {@link #CANCEL} to a thread of a deputy. */
+    static void cancel(int pid, int tid) {
+        if (sendToThread(pid, tid, CANCEL) == -Errno.EAGAIN) {
+            // RLIMIT_SIGPENDING is used up. This limit does not stop kill(2), which also prefers the given thread.
+            send(tid, CANCEL);
+        }
+    }
+
     /** Returns the bit of a signal in a mask. */
     public static long bit(int signal) {
         return 1L << signal - 1;
@@ -91,13 +100,15 @@ public final class Signals {
     /**
      * Returns whether a program may expect certain signals to arrive before a call returns. Examples are the last
      * signal of a timer that the call stops, and the signal of a child that the call has waited for. Another process
-     * may also send a signal first and then the data that the call reads.
+     * may also send a signal first and then the data that the call reads. A signal that the call sends to a group may
+     * also reach the caller.
      */
     public static boolean returnsAfterSignals(int nr) {
         return switch (nr) {
             case Nr.ALARM, Nr.SETITIMER, Nr.TIMER_SETTIME, Nr.TIMER_DELETE, Nr.WAIT4, Nr.WAITID -> true;
             case Nr.READ, Nr.READV, Nr.RECVFROM, Nr.RECVMSG, Nr.RECVMMSG, Nr.ACCEPT, Nr.ACCEPT4 -> true;
             case Nr.POLL, Nr.PPOLL, Nr.SELECT, Nr.PSELECT6, Nr.EPOLL_WAIT, Nr.EPOLL_PWAIT, Nr.EPOLL_PWAIT2 -> true;
+            case Nr.KILL, Nr.PIDFD_SEND_SIGNAL -> true;
             case Nr.MSGRCV, Nr.MQ_TIMEDRECEIVE, Nr.SEMOP, Nr.SEMTIMEDOP -> true;
             default -> false;
         };

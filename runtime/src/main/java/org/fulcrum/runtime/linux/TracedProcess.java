@@ -314,6 +314,14 @@ public final class TracedProcess {
         injection.useScratch(base);
     }
 
+    /** Unmaps all but the first slots of the scratch region. No thread may run the parasite's loops afterwards. */
+    void shrinkScratch(int slots) {
+        long keptBytes = ParasiteLayout.regionBytes(slots);
+        if (keptBytes < scratchBytes) {
+            call(leader, Nr.MUNMAP, injection.scratch() + keptBytes, scratchBytes - keptBytes);
+        }
+    }
+
     /** Unmaps the scratch region. This must be the last injected call, and no thread may execute code in the region. */
     void removeScratch() {
         long base = injection.scratch();

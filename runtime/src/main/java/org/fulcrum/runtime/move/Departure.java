@@ -167,7 +167,8 @@ final class Departure {
             ProcessImage image = Mailboxes.imageForMove(process.key(), source.capture(record));
             mailboxes.seal(process.key(), process.uid()); // must happen before the search for changed pages
             captured = new CapturedProcess(image, List.of(), List.of());
-            Map<Vma, Long> whole = MissingFiles.wholeMappings(image.mappings(), body.missingFiles(image.mappings()));
+            Map<Vma, Long> whole =
+                    MissingFiles.wholeMappings(process.pid(), image.mappings(), body.missingFiles(image.mappings()));
             List<PageRun> runs = source.changedPages(image, whole);
             captured = new CapturedProcess(
                     image,

@@ -69,7 +69,9 @@ final class FileComparisons {
                 && deadline - System.nanoTime() > RETRY_NANOS) {
             LockSupport.parkNanos(RETRY_NANOS);
         }
-        return MissingFiles.wholeMappings(mappings, MissingFiles.unknownPaths(mappings, same)).values().stream()
+        return MissingFiles.wholeMappings(process.pid(), mappings, MissingFiles.unknownPaths(mappings, same))
+                .values()
+                .stream()
                 .mapToLong(Long::longValue)
                 .sum();
     }

@@ -96,6 +96,8 @@ final class Homecoming {
         faults.reached(FaultPoint.RETURN_RECEIVED);
         progress.phase(MovePhase.COMMIT);
         process.usedAway(captured.usage().missingIn(target.usage()));
+        target.finishMemory(captured.image());
+        process.allowWrites(); // the program may open its mapped files for writing as soon as it runs
         target.resume(captured.image(), process.usedAway(), journal.crashRecord(process, process.epoch() + 1));
         mailboxes.showMailbox(process.key(), process.uid());
         progress.programResumed();

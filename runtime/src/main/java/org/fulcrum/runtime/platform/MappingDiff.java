@@ -73,7 +73,8 @@ public final class MappingDiff {
             if (current != null) {
                 append(steps, new Step(Action.UNMAP, current.slice(from, to), 0, 0));
             }
-        } else if (current != null && current.sameBacking(wanted)) {
+        } else if (current != null && (current.sameBacking(wanted) || current.has(VmaFlag.SEALED))) {
+            // A sealed mapping cannot have been replaced, even if its host had only the bytes of its file.
             append(steps, new Step(Action.KEEP, wanted.slice(from, to), current.protection(), current.flags()));
         } else {
             append(steps, new Step(Action.MAP, wanted.slice(from, to), 0, 0));

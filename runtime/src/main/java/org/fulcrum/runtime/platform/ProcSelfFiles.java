@@ -42,7 +42,7 @@ public final class ProcSelfFiles {
      */
     public static boolean describesDeputy(String path, int pid) {
         if (!path.startsWith("/proc/")) {
-            return false;
+            return path.equals("/dev/fd") || path.equals("/dev/fd/"); // a link to /proc/self/fd
         }
         String[] names = path.split("/+");
         boolean own = names.length > 3

@@ -31,7 +31,9 @@ public enum VmaFlag {
     /** Can never be changed again: mseal(2). */
     SEALED(1024, "sl", -1, -1),
     /** Guard pages: MADV_GUARD_INSTALL. The kernel does not report them in VmFlags, so "guard" never occurs there. */
-    GUARD(2048, "guard", 102, 103);
+    GUARD(2048, "guard", 102, 103),
+    /** A private mapping of a file in which no page was written. The kernel does not report this in VmFlags either. */
+    UNCHANGED(4096, "unchanged", -1, -1);
 
     private final int bit;
     private final String letters;

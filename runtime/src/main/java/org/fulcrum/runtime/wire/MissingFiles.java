@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.wire;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.FileLeases;
-import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.MappingFile;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;
 
@@ -54,11 +54,11 @@ public final class MissingFiles {
      *
      * @param missing paths of the files that the target node lacks
      */
-    public static Map<Vma, Long> wholeMappings(List<Vma> mappings, java.util.Collection<String> missing) {
+    public static Map<Vma, Long> wholeMappings(int pid, List<Vma> mappings, Collection<String> missing) {
         Map<Vma, Long> whole = new LinkedHashMap<>();
         for (Vma v : mappings) {
             if (isFile(v) && missing.contains(v.filePath())) {
-                whole.put(v, existingBytes(v));
+                whole.put(v, existingBytes(pid, v));
             }
         }
         return whole;
@@ -70,9 +70,9 @@ public final class MissingFiles {
     }
 
     /** Returns the number of readable bytes of a mapping. Pages beyond the end of the file cannot be read. */
-    private static long existingBytes(Vma v) {
+    private static long existingBytes(int pid, Vma v) {
         try {
-            long size = Files.size(ProcFs.file(v.path()));
+            long size = MappingFile.size(pid, v);
             long from = Math.max(0, size - v.offset());
             return Math.min(v.length(), (from + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES);
         } catch (IOException gone) {

@@ -1,0 +1,91 @@
+package org.fulcrum.runtime.linux;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.Injection.Step;
+import org.fulcrum.runtime.platform.Vma;
+import org.fulcrum.runtime.platform.VmaFlag;
+
+/**
+ * Gives a new body copies of the data files that its host lacks. A copy is a file in memory with the name of its
+ * original. So its mapping keeps the contents after MADV_DONTNEED, and the deputy keeps the original at a homecoming.
+ * The mappings of other missing files become anonymous memory. Confined to the tracer thread.
+ */
+final class FileCopies {
+    /** Max number of copies. Each needs a descriptor of the body while the pages arrive. */
+    private static final int MAX_COPIES = 256;
+
+    /** Max length of the name for memfd_create(2), in bytes. */
+    private static final int MAX_NAME_BYTES = 249;
+
+    private static final int MAP_PRIVATE_FIXED_NORESERVE = 0x2 | 0x10 | 0x4000;
+
+    private final TracedProcess process;
+    private final Map<Vma, Long> descriptors = new LinkedHashMap<>();
+
+    FileCopies(TracedProcess process) {
+        this.process = process;
+    }
+
+    /**
+     * Returns the mappings that get a copy. A mapping with written pages gets none, because the original would replace
+     * these pages at home. Programs and libraries get none, because a host may forbid executable files in memory.
+     *
+     * @param missing mappings of files that this node lacks
+     */
+    static List<Vma> select(List<Vma> missing) {
+        Set<String> code = missing.stream()
+                .filter(v -> (v.protection() & Vma.EXEC) != 0)
+                .map(Vma::path)
+                .collect(Collectors.toSet());
+        return missing.stream()
+                .filter(v -> v.isReadOnlySharedFile() || v.has(VmaFlag.UNCHANGED))
+                .filter(v -> !code.contains(v.path()) && !v.has(VmaFlag.GUARD))
+                .filter(v -> name(v).length() <= MAX_NAME_BYTES)
+                .limit(MAX_COPIES)
+                .toList();
+    }
+
+    private static String name(Vma v) {
+        return ProcFs.COPY_NAME + v.filePath();
+    }
+
+    /** Creates an empty copy, and maps it so that the pages that arrive are written into the copy. */
+    void create(Vma v) {
+        Injection.Payload payload = process.injection().new Payload();
+        long name = payload.add((name(v) + "\0").getBytes(StandardCharsets.ISO_8859_1));
+        payload.write();
+        String action = "copying " + v.path();
+        long fd = process.callOrThrow(process.leader(), action, Nr.MEMFD_CREATE, name, 0);
+        descriptors.put(v, fd);
+        process.batch(
+                process.leader(),
+                List.of(
+                        Step.of(action, Nr.FTRUNCATE, fd, v.offset() + v.length()),
+                        mapStep(v, Vma.READ | Vma.WRITE, SharedObjects.MAP_SHARED_FIXED_NORESERVE, fd)));
+    }
+
+    /** Returns the steps that map the filled copies as the program had mapped their originals. */
+    List<Step> finishSteps() {
+        List<Step> steps = new ArrayList<>();
+        descriptors.forEach((v, fd) -> {
+            int flags = v.shared() ? SharedObjects.MAP_SHARED_FIXED_NORESERVE : MAP_PRIVATE_FIXED_NORESERVE;
+            steps.add(mapStep(v, v.protection(), flags, fd));
+            steps.add(Step.of("close", Nr.CLOSE, fd));
+            for (int advice : VmaFlag.advice(0, v.flags())) {
+                steps.add(Step.tolerant("madvise", Nr.MADVISE, v.start(), v.length(), advice));
+            }
+        });
+        return steps;
+    }
+
+    private static Step mapStep(Vma v, int protection, int flags, long fd) {
+        return Step.of("mapping " + v.path(), Nr.MMAP, v.start(), v.length(), protection, flags, fd, v.offset());
+    }
+}

@@ -1,0 +1,102 @@
+package org.fulcrum.runtime.linux;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.Injection.Step;
+import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.Vma;
+
+/**
+ * Makes room for a homecoming in a process that is near its limits. The process needs the program's memory and the
+ * scratch region at the same time, and a few descriptors. Confined to the tracer thread.
+ */
+final class HomecomingRoom {
+    /** Memory for the small mappings that a homecoming adds, in bytes. */
+    private static final long SPARE_BYTES = 1 << 20;
+
+    /** Number of descriptors that a homecoming needs at most, besides one per thread if it fails. */
+    private static final int SPARE_DESCRIPTORS = 128;
+
+    private static final int MAP_PRIVATE_FIXED_ANONYMOUS_NORESERVE = 0x2 | 0x10 | 0x20 | 0x4000;
+    private static final long PAGE_BYTES = 4096;
+
+    private final TracedProcess process;
+    private final List<Runnable> restores = new ArrayList<>();
+
+    HomecomingRoom(TracedProcess process) {
+        this.process = process;
+    }
+
+    /**
+     * Raises the limits that are too low. If a memory limit stays too low, the unused part of the scratch region goes.
+     */
+    void make(ProcessImage image) {
+        List<Long> limits = ResourceLimits.all(process.pid());
+        if (limits.isEmpty()) {
+            return; // the process has ended
+        }
+        long tableSize =
+                ProcFs.status(process.pid(), "FDSize").map(Long::parseLong).orElse(0L);
+        raise(limits, ResourceLimits.RLIMIT_NOFILE, tableSize + image.threads().size() + SPARE_DESCRIPTORS);
+        long bytes = image.mappings().stream().mapToLong(Vma::length).sum()
+                + ParasiteLayout.regionBytes(image.scratchSlots())
+                + SPARE_BYTES;
+        boolean fitsAddresses = raise(limits, ResourceLimits.RLIMIT_AS, bytes);
+        boolean fitsData = raise(limits, ResourceLimits.RLIMIT_DATA, bytes);
+        if (!fitsAddresses || !fitsData) {
+            process.shrinkScratch(SignalRequeue.requiredSlots(image));
+        }
+    }
+
+    /** Raises a limit to {@code needed}, or as far as this runtime may. Returns whether the limit is high enough. */
+    private boolean raise(List<Long> limits, int resource, long needed) {
+        int pid = process.pid();
+        long soft = limits.get(2 * resource);
+        long hard = limits.get(2 * resource + 1);
+        if (Long.compareUnsigned(soft, needed) >= 0) {
+            return true;
+        }
+        restores.add(() -> ResourceLimits.set(pid, resource, soft, hard));
+        if (ResourceLimits.set(pid, resource, needed, Long.compareUnsigned(hard, needed) < 0 ? needed : hard)) {
+            return true;
+        }
+        ResourceLimits.set(pid, resource, hard, hard);
+        return false;
+    }
+
+    /**
+     * Maps the slots again that were removed for a homecoming that has failed. The program's private memory must make
+     * room for them.
+     *
+     * @param end first address after the complete scratch region
+     */
+    static void restoreSlots(TracedProcess process, long end) {
+        if (process.call(process.leader(), Nr.MSYNC, end - PAGE_BYTES, PAGE_BYTES, 0) != -Errno.ENOMEM) {
+            return;
+        }
+        List<Step> steps = new ArrayList<>();
+        process.mappings().stream()
+                .filter(v -> !v.fileBacked() && !v.shared() && !v.kernelOwned() && !v.stack())
+                .forEach(v -> steps.add(Step.tolerant("munmap", Nr.MUNMAP, v.start(), v.length())));
+        long start = process.injection().scratch() + ParasiteLayout.regionBytes(ParasiteLayout.BODY_SLOTS);
+        steps.add(Step.of(
+                "mapping the scratch region",
+                Nr.MMAP,
+                start,
+                end - start,
+                Vma.READ | Vma.WRITE,
+                MAP_PRIVATE_FIXED_ANONYMOUS_NORESERVE,
+                -1,
+                0));
+        process.batch(process.leader(), steps);
+    }
+
+    /** Gives the process its own limits again. Must come before the program runs. */
+    void restoreLimits() {
+        restores.forEach(Runnable::run);
+        restores.clear();
+    }
+}
