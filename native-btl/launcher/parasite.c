@@ -10,8 +10,7 @@
  *   +0x60  serve     loop of a mirror thread: receives a call from a socket, executes it, and sends the result
  *   +0x80  listen    loop of the signal listener: waits for any signal, logs its siginfo, and writes it to a socket
  *   +0xe0  trap      handler of SIGTRAP: only reached if the tracer that waited for the int3 of a batch is gone
- *   +0x100 rest      finishes a transfer that a move has interrupted; copied into the program's own memory
- *   +0x180 wait      finishes a wait on a socket with a timeout; copied in the same way
+ *   +0x100 finish    finishes a call that a move has interrupted; copied into the program's own memory
  *
  * When the runtime dies, the threads that it controlled sleep. A new runtime can then take them over. If no new runtime
  * comes within 300 s, the process is killed: it cannot continue without a runtime, and its parent must not wait
@@ -253,58 +252,45 @@ __attribute__((naked, used, section(".entry.6trap"))) void trap_entry(void)
 }
 
 /*
- * Finishes a transfer that a move has interrupted, for example a write. The thread repeats the call for the remaining
- * bytes. The program then gets the result of the whole transfer. The runtime copies this code into the program's own
- * memory, followed by the arguments of the call (linux/InterruptedTransfers.java). The copy moves together with the
- * program. The code changes only the registers that a system call changes.
+ * Finishes a call that a move has interrupted. The thread makes the call with other arguments, for example for the rest
+ * of a write. Before that, it may poll a socket for the rest of a timeout. The program then gets the result of the
+ * whole call, and its own registers back.
+ *
+ * The runtime copies this code into the program's own memory, and the copy moves together with the program. rsp points
+ * to the frame that linux/CallFrames.java describes. rbx has the number of bytes or messages that are already done.
  */
-__attribute__((naked, used, section(".entry.7rest"))) void rest_entry(void)
-{
-    __asm__("syscall\n\t"
-            "test %rax, %rax\n\t"
-            "jns 1f\n\t"
-            "xor %eax, %eax\n" /* like the kernel: an error after the first bytes is reported by the next call */
-            "1:\n\t"
-            "add rest_done(%rip), %rax\n\t"
-            "mov rest_second(%rip), %rsi\n\t"
-            "mov rest_third(%rip), %rdx\n\t"
-            "mov rest_fourth(%rip), %r10\n\t"
-            "jmp *rest_back(%rip)\n\t"
-            ".org rest_entry + 0x40\n"
-            "rest_done: .quad 0\n"
-            "rest_back: .quad 0\n"
-            "rest_second: .quad 0\n"
-            "rest_third: .quad 0\n"
-            "rest_fourth: .quad 0");
-}
-
-/*
- * Finishes a call on a socket with a timeout, for example a receive. The thread first waits in poll for the rest of the
- * timeout, and then makes the original call. If a signal interrupts the poll, the whole call ends, as it would without
- * a move. The runtime copies this code into the program's own memory, followed by the arguments of the call
- * (linux/SocketWaits.java).
- */
-__attribute__((naked, used, section(".entry.8wait"))) void wait_entry(void)
+__attribute__((naked, used, section(".entry.7finish"))) void finish_entry(void)
 {
     __asm__("mov $7, %eax\n\t"
-            "syscall\n\t"
-            "mov wait_first(%rip), %rdi\n\t"
-            "mov wait_second(%rip), %rsi\n\t"
-            "mov wait_third(%rip), %rdx\n\t"
+            "syscall\n\t" /* poll */
             "test %eax, %eax\n\t"
             "js 1f\n\t"
-            "jz 2f\n\t"
-            "mov wait_call(%rip), %eax\n\t"
+            "mov $-11, %rax\n\t" /* EAGAIN, if the timeout has expired */
+            "jz 1f\n\t"
+            "mov 72(%rsp), %rax\n\t"
+            "mov 80(%rsp), %rdi\n\t"
+            "mov 88(%rsp), %rsi\n\t"
+            "mov 96(%rsp), %rdx\n\t"
+            ".org finish_entry + 40, 0x90\n\t"
             "syscall\n"
             "1:\n\t"
-            "jmp *wait_back(%rip)\n"
+            "test %rbx, %rbx\n\t"
+            "jz 3f\n\t"
+            "test %rax, %rax\n\t"
+            "jns 2f\n\t"
+            "xor %eax, %eax\n" /* like the kernel: an error after the first bytes is reported by the next call */
             "2:\n\t"
-            "mov $-11, %rax\n\t" /* EAGAIN: the timeout has expired */
-            "jmp 1b\n\t"
-            ".org wait_entry + 0x40\n"
-            "wait_call: .quad 0\n"
-            "wait_back: .quad 0\n"
-            "wait_first: .quad 0\n"
-            "wait_second: .quad 0\n"
-            "wait_third: .quad 0");
+            "add %rbx, %rax\n"
+            "3:\n\t"
+            "mov 16(%rsp), %rbx\n\t"
+            "mov 24(%rsp), %rdi\n\t"
+            "mov 32(%rsp), %rsi\n\t"
+            "mov 40(%rsp), %rdx\n\t"
+            "mov 48(%rsp), %r10\n\t"
+            "mov 56(%rsp), %r8\n\t"
+            "mov 64(%rsp), %r9\n\t"
+            "mov (%rsp), %rcx\n\t" /* a system call also leaves its return address in rcx */
+            "mov 8(%rsp), %rsp\n\t"
+            "jmp *%rcx\n\t"
+            ".org finish_entry + 0x80");
 }

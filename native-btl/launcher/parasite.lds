@@ -10,8 +10,7 @@ SECTIONS
         . = 0xa0; *(.entry.4wake)
         . = 0xc0; *(.entry.5restore)
         . = 0xe0; *(.entry.6trap)
-        . = 0x100; *(.entry.7rest)
-        . = 0x180; *(.entry.8wait)
+        . = 0x100; *(.entry.7finish)
         . = 0x200; *(.text .text.*)
     }
     .forbidden : { *(.data .data.* .bss .bss.* .rodata .rodata.* .got .got.*) }

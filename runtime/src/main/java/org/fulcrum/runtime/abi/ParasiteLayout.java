@@ -74,35 +74,17 @@ public final class ParasiteLayout {
     /** Offset of the handler of SIGTRAP. It runs if the tracer has ended before the end of a batch. */
     public static final int TRAP = 0xe0;
 
-    /**
-     * Offset of the code that completes an interrupted read or write. It needs no other code and is copied into the
-     * program.
-     */
-    public static final int FINISH_TRANSFER = 0x100;
+    /** Offset of the code that completes an interrupted call. It needs no other code and is copied into the program. */
+    public static final int FINISH = 0x100;
 
-    /**
-     * Size of the code at {@link #FINISH_TRANSFER}, in bytes. In the program, five values of 64 bits follow: the number
-     * of bytes done, the return address, and arguments 1 to 3 of the call.
-     */
-    public static final int FINISH_TRANSFER_BYTES = 0x40;
+    /** Size of the code at {@link #FINISH}, in bytes. */
+    public static final int FINISH_BYTES = 0x80;
 
-    /**
-     * Offset of the code that waits for the rest of a socket timeout. It needs no other code and is copied into the
-     * program.
-     */
-    public static final int FINISH_WAIT = 0x180;
+    /** Offset in the code at {@link #FINISH} of the instruction after the poll. */
+    public static final int FINISH_AFTER_POLL = 7;
 
-    /**
-     * Size of the code at {@link #FINISH_WAIT}, in bytes. In the program, five values of 64 bits follow: the number of
-     * the program's call, the return address, and arguments 0 to 2 of the call.
-     */
-    public static final int FINISH_WAIT_BYTES = 0x40;
-
-    /**
-     * Offset in the code at {@link #FINISH_WAIT} of the instruction after the poll. While a thread is in the poll, its
-     * instruction pointer is at this offset.
-     */
-    public static final int FINISH_WAIT_POLL = 7;
+    /** Offset in the code at {@link #FINISH} of the instruction after the call that is completed. */
+    public static final int FINISH_AFTER_CALL = 42;
 
     /** Number of the pseudo call that makes a mirror start a thread. */
     public static final long SPAWN = -1;

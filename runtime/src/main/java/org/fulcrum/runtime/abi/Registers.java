@@ -11,6 +11,7 @@ public final class Registers {
     public static final int COUNT = 27;
 
     private static final int RBP = 4;
+    private static final int RBX = 5;
     private static final int R10 = 7;
     private static final int R9 = 8;
     private static final int R8 = 9;
@@ -87,6 +88,16 @@ public final class Registers {
     /** Sets the frame pointer. */
     public void rbp(long value) {
         values[RBP] = value;
+    }
+
+    /** Returns rbx. */
+    public long rbx() {
+        return values[RBX];
+    }
+
+    /** Sets rbx. */
+    public void rbx(long value) {
+        values[RBX] = value;
     }
 
     /** Returns an argument of a system call. {@code index} is 0 to 5. */

@@ -128,7 +128,8 @@ final class Results {
                     stopping && copied >= 0 && (flags & CallLayout.PARTLY_DONE) != 0);
             return;
         }
-        large.handleResult(result, flags);
+        // The result of a cancelled part may be the timeout of its socket, which is no number of bytes.
+        large.handleResult((flags & CallLayout.CANCELLED) != 0 ? -Errno.EINTR : result, flags);
         if (large.complete() || stopping) {
             answer(call, large.result(), stopping && large.interrupted());
         } else {

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.AwaitedAmount;
 import org.fulcrum.runtime.linux.FileKinds;
 import org.fulcrum.runtime.linux.Mirrors;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class MirrorCalls {
     private static final long BUFFER_ALIGNMENT = 64;
     private static final int MSG_NOSIGNAL = 0x4000;
+    private static final int MSG_PEEK = 2;
     private static final int MSG_WAITALL = 0x100;
     private static final int MIN_PART_BYTES = 1 << 20;
     private static final int GETALL = 13;
@@ -114,11 +116,15 @@ final class MirrorCalls {
         boolean sizeQueried = semaphores > 0; // the size query overwrote the old result: execute again
         if (last != null && last.sequence() == call.sequence() && last.result() != -Errno.EINTR && !sizeQueried) {
             long done = written + last.result();
-            if (last.result() > 0 && transfersAllBytes(call) && done < call.argument(2)) {
+            if (last.result() > 0
+                    && transfersAllBytes(call)
+                    && done < call.argument(2)
+                    && (call.nr() != Nr.RECVFROM || awaitsAll(call))) {
                 // This runtime interrupted the mirror when it took over the deputy. The remaining bytes must follow.
-                start(call, done);
+                long skipped = call.nr() == Nr.RECVFROM && (call.argument(3) & MSG_PEEK) != 0 ? 0 : done;
+                start(call, skipped);
                 if (executing(call)) {
-                    results.begin(call, done); // stores the progress for the next runtime
+                    results.begin(call, skipped); // stores the progress for the next runtime
                 }
             } else {
                 finish(p, last.result()); // the mirror executed the call for an earlier runtime
@@ -279,9 +285,18 @@ final class MirrorCalls {
      * Returns the result flags for a call that the host has cancelled. The call may have ended without effect, or after
      * a part of a transfer that must be completed.
      */
-    private static int cancellationFlags(CallRequest call, long result) {
-        boolean whole = transfersAllBytes(call) || call.nr() == Nr.SENDMSG || call.nr() == Nr.SENDFILE;
-        return result == -Errno.EINTR ? CallLayout.CANCELLED : whole && result > 0 ? CallLayout.PARTLY_DONE : 0;
+    private int cancellationFlags(CallRequest call, long result) {
+        if (result == -Errno.EINTR) {
+            return CallLayout.CANCELLED;
+        }
+        return result > 0 && awaitsAll(call) ? CallLayout.PARTLY_DONE : 0;
+    }
+
+    /** Returns whether an interrupted call was waiting for all the bytes or messages that it requests. */
+    private boolean awaitsAll(CallRequest call) {
+        long awaited = AwaitedAmount.ofInterruptedCall(mirrors.pid(), call.nr(), call.arguments());
+        boolean hasOneBuffer = call.nr() == Nr.READ || call.nr() == Nr.RECVFROM;
+        return awaited == AwaitedAmount.ALL || hasOneBuffer && awaited >= call.argument(2);
     }
 
     /**

@@ -329,8 +329,8 @@ public final class Body implements AutoCloseable {
             process.forgetStopRegisters();
             Capture capture = new Capture(process, sleeps, new Capture.InterruptedCalls() {
                 @Override
-                public boolean wouldContinue(int tid, Registers registers) {
-                    return interrupted.contains(process.hostTid(tid));
+                public long awaitedAmount(int tid, Registers registers) {
+                    return interrupted.contains(process.hostTid(tid)) ? AwaitedAmount.ALL : 0;
                 }
 
                 @Override

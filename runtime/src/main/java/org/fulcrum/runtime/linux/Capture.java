@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Errno;
@@ -40,6 +41,10 @@ public final class Capture {
             Nr.READV,
             Nr.WRITE,
             Nr.WRITEV,
+            Nr.PREADV2,
+            Nr.PWRITEV2,
+            Nr.SENDFILE,
+            Nr.SPLICE,
             Nr.ACCEPT,
             Nr.ACCEPT4,
             Nr.CONNECT, // can be repeated: a second call waits for the connection in progress
@@ -65,18 +70,14 @@ public final class Capture {
     private final TracedProcess process;
     private final SleepTimes sleeps;
     private final InterruptedCalls interruptedCalls;
-    private final List<InterruptedTransfers.PartialTransfer> partialTransfers = new ArrayList<>();
-    private final List<SocketWaits.Wait> socketWaits = new ArrayList<>();
+    private final ContinuedCalls continuedCalls;
     private final InterruptedWaits timedWaits;
     private long readAtNanos;
 
     /** Answers questions about interrupted calls. The answers come from the node where the calls' files are open. */
     interface InterruptedCalls {
-        /**
-         * Returns whether a call that has transferred some bytes would have continued if its thread had not been
-         * stopped.
-         */
-        boolean wouldContinue(int tid, Registers registers);
+        /** Returns the {@link AwaitedAmount} of a call that has transferred some bytes or messages. */
+        long awaitedAmount(int tid, Registers registers);
 
         /** Returns the socket timeout that limits a call, in nanoseconds; 0 if there is none. */
         long timeoutNanos(int tid, Registers registers);
@@ -92,14 +93,15 @@ public final class Capture {
         this.sleeps = sleeps;
         this.interruptedCalls = cutCalls;
         timedWaits = new InterruptedWaits(process);
+        continuedCalls = new ContinuedCalls(process);
     }
 
     /** Returns a capture for a process that runs on its home node. */
     static Capture atHome(TracedProcess process, SleepTimes sleeps) {
         return new Capture(process, sleeps, new InterruptedCalls() {
             @Override
-            public boolean wouldContinue(int tid, Registers registers) {
-                return InterruptedTransfers.endsEarly(process.pid(), registers);
+            public long awaitedAmount(int tid, Registers registers) {
+                return AwaitedAmount.ofInterruptedCall(process.pid(), (int) registers.origRax(), registers.arguments());
             }
 
             @Override
@@ -111,7 +113,7 @@ public final class Capture {
 
     /** Returns whether a thread has an interrupted call that must continue. Valid after {@link #readThreads}. */
     boolean hasInterruptedCall() {
-        return !partialTransfers.isEmpty() || !socketWaits.isEmpty();
+        return continuedCalls.needsRuntime();
     }
 
     /**
@@ -119,10 +121,7 @@ public final class Capture {
      * region, the runtime's memory in the process.
      */
     List<ThreadImage> withContinuedCalls(List<ThreadImage> threads) {
-        return new SocketWaits(process)
-                .withRemainingTimeouts(
-                        new InterruptedTransfers(process).withContinuedTransfers(threads, partialTransfers),
-                        socketWaits);
+        return continuedCalls.applyTo(threads);
     }
 
     /**
@@ -145,13 +144,12 @@ public final class Capture {
         long mask = ptrace.signalMask(hostTid);
         long[] rseq = ptrace.restartableSequence(hostTid);
         RestartedCall.repeatOwnCall(process, registers);
-        if (InterruptedTransfers.hasTransferred(registers)
-                && !isSignalled(tid, hostTid, mask)
-                && interruptedCalls.wouldContinue(tid, registers)) {
-            partialTransfers.add(new InterruptedTransfers.PartialTransfer(tid, registers.copy()));
+        Registers stopped = registers.copy();
+        if (InterruptedTransfers.hasTransferred(stopped) && !isSignalled(tid, hostTid, mask)) {
+            continueTransfer(tid, stopped);
         }
         if (prepareRestart(registers)) {
-            shortenWait(tid, registers);
+            shortenWait(tid, stopped, registers);
         }
         abortSequence(registers, rseq[0]);
         byte[] extended = ptrace.extendedState(hostTid);
@@ -175,16 +173,35 @@ public final class Capture {
                 Scheduling.of(hostTid));
     }
 
-    private void shortenWait(int tid, Registers registers) {
+    private void continueTransfer(int tid, Registers stopped) {
+        long awaited =
+                stopped.origRax() == Nr.GETRANDOM ? AwaitedAmount.ALL : interruptedCalls.awaitedAmount(tid, stopped);
+        if (stopped.rax() < awaited) {
+            continuedCalls.addTransfer(tid, stopped, awaited, remainingSocketNanos(tid, stopped));
+        }
+    }
+
+    private void shortenWait(int tid, Registers stopped, Registers next) {
         int hostTid = process.hostTid(tid);
-        if (InterruptedWaits.isTimed(registers)) {
-            timedWaits.shorten(registers, sleeps.waitedNanos(hostTid, timedWaits.timeoutNanos(registers)));
-            return;
+        if (InterruptedWaits.isTimed(next)) {
+            timedWaits.shorten(next, sleeps.waitedNanos(hostTid, timedWaits.timeoutNanos(next)));
+            continuedCalls.addTimedWait(tid, stopped, next);
+        } else if (!Arrays.equals(stopped.arguments(), next.arguments())) {
+            continuedCalls.addTimedWait(tid, stopped, next);
+        } else if (hasReadOnlyTimeout(stopped)) {
+            continuedCalls.addWaitWithReadOnlyTimeout(tid, stopped, next, sleeps.waitedNanos(hostTid, Long.MAX_VALUE));
+        } else {
+            long remainingNanos = remainingSocketNanos(tid, stopped);
+            if (remainingNanos > 0) {
+                continuedCalls.addSocketWait(tid, stopped, remainingNanos);
+            }
         }
-        long timeout = interruptedCalls.timeoutNanos(tid, registers);
-        if (timeout > 0) {
-            socketWaits.add(new SocketWaits.Wait(tid, timeout - sleeps.waitedNanos(hostTid, timeout)));
-        }
+    }
+
+    /** Returns the rest of the socket timeout that limits a call, in nanoseconds; 0 only if there is no timeout. */
+    private long remainingSocketNanos(int tid, Registers stopped) {
+        long timeout = interruptedCalls.timeoutNanos(tid, stopped);
+        return timeout <= 0 ? 0 : Math.max(1, timeout - sleeps.waitedNanos(process.hostTid(tid), timeout));
     }
 
     /**
@@ -244,7 +261,17 @@ public final class Capture {
      * call.
      */
     static boolean endedByTracer(Registers r) {
-        return r.rax() == -Errno.EINTR && INTERRUPTED_WITHOUT_RESTART.contains((int) r.origRax());
+        return r.rax() == -Errno.EINTR && INTERRUPTED_WITHOUT_RESTART.contains((int) r.origRax())
+                || hasReadOnlyTimeout(r);
+    }
+
+    /**
+     * Returns whether a call ended with EINTR because the kernel could not write back its remaining time (fs/select.c,
+     * poll_select_finish).
+     */
+    private static boolean hasReadOnlyTimeout(Registers r) {
+        int argument = RemainingTimeout.selectTimeoutArgument((int) r.origRax());
+        return r.rax() == -Errno.EINTR && argument >= 0 && r.argument(argument) != 0;
     }
 
     /**

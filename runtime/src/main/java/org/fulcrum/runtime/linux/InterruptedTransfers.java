@@ -2,196 +2,175 @@ package org.fulcrum.runtime.linux;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
-import org.fulcrum.runtime.platform.ThreadImage;
 
 /**
- * Completes reads and writes that were interrupted because their thread was stopped. The kernel ends such a call after
- * the bytes transferred so far, and few programs check for a partial result (write(2), send(2)). The runtime therefore
- * copies a few bytes of code into the program ({@link ParasiteLayout#FINISH_TRANSFER}). The thread transfers the
- * remaining bytes with this code, and the program sees the result of the whole transfer. Confined to the tracer thread.
+ * Computes the rest of reads and writes that were interrupted because their thread was stopped. The kernel ends such a
+ * call after the bytes transferred so far, and few programs check for a partial result (write(2), send(2)). The thread
+ * therefore transfers the rest in a frame of {@link CallFrames}, and the program sees the result of the whole transfer.
+ * Confined to the tracer thread.
  */
 final class InterruptedTransfers {
-    private static final int MSG_WAITALL = 0x100;
-    private static final int CODE_BYTES = ParasiteLayout.FINISH_TRANSFER_BYTES;
-    private static final int TOTAL_BYTES = CODE_BYTES + 5 * Long.BYTES;
+    private static final int MSG_PEEK = 2;
+    private static final int SPLICE_F_NONBLOCK = 2;
+    private static final long CURRENT_POSITION = -1;
     private static final int VECTOR_BYTES = 16;
+    private static final int MAX_VECTORS = 1024;
+    private static final int MAX_MESSAGES = 1024;
+
+    // Sizes of struct msghdr and struct mmsghdr, and offsets of their fields.
     private static final int MESSAGE_BYTES = 56;
+    private static final int MULTI_MESSAGE_BYTES = 64;
+    private static final int MESSAGE_NAME = 0;
     private static final int MESSAGE_VECTORS = 16;
     private static final int MESSAGE_COUNT = 24;
     private static final int MESSAGE_CONTROL = 32;
-    private static final int MAX_VECTORS = 1024;
+    private static final int MESSAGE_CONTROL_LENGTH = 40;
+    private static final int MESSAGE_LENGTH = 56;
 
     private final TracedProcess process;
+    private final FinishCodeRegion region;
+    private final CallFrames frames;
 
-    InterruptedTransfers(TracedProcess process) {
+    InterruptedTransfers(TracedProcess process, FinishCodeRegion region, CallFrames frames) {
         this.process = process;
+        this.region = region;
+        this.frames = frames;
     }
 
-    /** A thread whose transfer was interrupted, and its registers directly after that call. */
-    record PartialTransfer(int tid, Registers registers) {}
-
-    /** Returns whether a thread's last call transferred some bytes, possibly all that were requested. */
+    /** Returns whether a thread's last call transferred some bytes or messages, possibly all that were requested. */
     static boolean hasTransferred(Registers r) {
+        return r.rax() > 0 && (AwaitedAmount.isTransfer((int) r.origRax()) || r.origRax() == Nr.GETRANDOM);
+    }
+
+    /**
+     * Returns the registers of a thread that has a frame, with the arguments for the rest of its transfer. Empty if the
+     * transfer is complete or cannot continue.
+     *
+     * @param stopped registers directly after the interrupted call
+     * @param awaited the {@link AwaitedAmount} of the call, which must be larger than its result
+     */
+    Optional<Registers> rest(Registers stopped, long awaited) {
+        if (stopped.origRax() == Nr.RECVMSG
+                && read(stopped.argument(1), MESSAGE_BYTES).getLong(MESSAGE_CONTROL) != 0) {
+            // The call has overwritten the size of its control buffer, so a second call would lose control data.
+            return Optional.empty();
+        }
+        if (isPeek(stopped)) {
+            return frames.enter(stopped, stopped); // the bytes are still in the socket, so the whole call is repeated
+        }
+        long done = stopped.rax();
+        Optional<Registers> rest = switch ((int) stopped.origRax()) {
+            case Nr.READV, Nr.WRITEV, Nr.PREADV, Nr.PWRITEV, Nr.PREADV2, Nr.PWRITEV2 -> restOfVectors(stopped, awaited);
+            case Nr.SENDMSG, Nr.RECVMSG -> restOfMessage(stopped, awaited);
+            case Nr.SENDMMSG, Nr.RECVMMSG -> restOfMessages(stopped);
+            case Nr.SENDFILE -> restOfCount(stopped, 3, awaited);
+            // The first call would not have waited for more bytes in the pipe either.
+            case Nr.SPLICE -> restOfCount(stopped, 4, awaited).map(r -> with(r, 5, r.argument(5) | SPLICE_F_NONBLOCK));
+            case Nr.GETRANDOM -> restOfCount(stopped, 1, awaited).map(r -> with(r, 0, r.argument(0) + done));
+            default -> restOfCount(stopped, 2, awaited).map(r -> with(r, 1, r.argument(1) + done));
+        };
+        rest.ifPresent(r -> {
+            CallFrames.addToResult(r, done);
+            if (hasFileOffset(r)) {
+                r.argument(3, r.argument(3) + done);
+            }
+        });
+        return rest;
+    }
+
+    private static boolean isPeek(Registers r) {
+        return r.origRax() == Nr.RECVFROM && (r.argument(3) & MSG_PEEK) != 0
+                || r.origRax() == Nr.RECVMSG && (r.argument(2) & MSG_PEEK) != 0;
+    }
+
+    private static boolean hasFileOffset(Registers r) {
         return switch ((int) r.origRax()) {
-            case Nr.WRITE, Nr.WRITEV, Nr.PWRITE64, Nr.PWRITEV, Nr.SENDTO, Nr.SENDMSG, Nr.SENDFILE -> r.rax() > 0;
-            case Nr.READ, Nr.READV, Nr.PREAD64, Nr.PREADV -> r.rax() > 0;
-            case Nr.RECVFROM -> r.rax() > 0 && (r.argument(3) & MSG_WAITALL) != 0;
+            case Nr.PREAD64, Nr.PWRITE64, Nr.PREADV, Nr.PWRITEV -> true;
+            case Nr.PREADV2, Nr.PWRITEV2 -> r.argument(3) != CURRENT_POSITION;
             default -> false;
         };
     }
 
-    /**
-     * Returns whether the kernel ends such a call early when its thread is stopped. Among reads, only those from
-     * devices like /dev/urandom end early. Other reads return the available bytes, and reads of files are complete.
-     * Other transfers end early on everything except regular files.
-     */
-    static boolean endsEarly(int pid, Registers r) {
-        boolean isRead = r.origRax() == Nr.READ
-                || r.origRax() == Nr.READV
-                || r.origRax() == Nr.PREAD64
-                || r.origRax() == Nr.PREADV;
-        Path file = Path.of("/proc/" + pid + "/fd/" + (int) r.argument(0));
-        return isRead ? FileKinds.isMemoryDevice(file) : !Files.isRegularFile(file);
+    /** Returns the rest of a call that has the requested amount in the argument {@code index}. */
+    private Optional<Registers> restOfCount(Registers stopped, int index, long awaited) {
+        long left = Math.min(stopped.argument(index), awaited) - stopped.rax();
+        return left <= 0 ? Optional.empty() : frames.enter(stopped, stopped).map(r -> with(r, index, left));
     }
 
-    /** Returns the threads, changed so that each interrupted transfer continues with its remaining bytes. */
-    List<ThreadImage> withContinuedTransfers(List<ThreadImage> threads, List<PartialTransfer> transfers) {
-        List<ThreadImage> continued = new ArrayList<>(threads);
-        for (PartialTransfer transfer : transfers) {
-            Remainder rest = new Remainder(transfer.registers());
-            if (rest.bytes > 0) {
-                Registers registers = writeFinishCode(rest);
-                continued.replaceAll(t -> t.tid() == transfer.tid() ? t.withRegisters(registers) : t);
-            }
+    private Optional<Registers> restOfVectors(Registers stopped, long awaited) {
+        byte[] vectors = vectorsBetween(stopped.argument(1), stopped.argument(2), stopped.rax(), awaited);
+        if (vectors.length == 0) {
+            return Optional.empty();
         }
-        return continued;
+        return frames.enter(stopped, stopped)
+                .map(r -> with(with(r, 1, region.storeVectors(vectors)), 2, vectors.length / VECTOR_BYTES));
     }
 
-    /** The remaining part of an interrupted call. */
-    private final class Remainder {
-        final Registers next;
-        final ByteBuffer data;
-        final ByteBuffer vectors;
-        long bytes;
-
-        Remainder(Registers r) {
-            next = r.copy();
-            data = dataOf(r);
-            long done = r.rax();
-            data.putLong(0, data.getLong(0) + done);
-            switch ((int) r.origRax()) {
-                case Nr.WRITEV, Nr.READV, Nr.PWRITEV, Nr.PREADV ->
-                    vectors = remainingVectors(r.argument(1), r.argument(2), done);
-                case Nr.SENDMSG -> {
-                    ByteBuffer message = read(r.argument(1), MESSAGE_BYTES);
-                    vectors = remainingVectors(message.getLong(MESSAGE_VECTORS), message.getLong(MESSAGE_COUNT), done);
-                }
-                case Nr.SENDFILE -> {
-                    vectors = ByteBuffer.allocate(0);
-                    bytes = r.argument(3) - done;
-                    next.argument(3, bytes);
-                }
-                default -> {
-                    vectors = ByteBuffer.allocate(0);
-                    bytes = r.argument(2) - done;
-                    next.argument(1, r.argument(1) + done);
-                    next.argument(2, bytes);
-                }
-            }
-            switch ((int) r.origRax()) {
-                case Nr.PWRITE64, Nr.PREAD64, Nr.PWRITEV, Nr.PREADV -> next.argument(3, r.argument(3) + done);
-                default -> {}
-            }
+    private Optional<Registers> restOfMessage(Registers stopped, long awaited) {
+        byte[] bytes = process.memory().read(process.pid(), stopped.argument(1), MESSAGE_BYTES);
+        ByteBuffer message = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        byte[] vectors = vectorsBetween(
+                message.getLong(MESSAGE_VECTORS), message.getLong(MESSAGE_COUNT), stopped.rax(), awaited);
+        if (vectors.length == 0) {
+            return Optional.empty();
         }
-
-        /**
-         * Returns the data that the copied code needs: number of bytes done, return address, and arguments of the
-         * program's own call. If the interrupted call was made by such code already, its existing data is returned.
-         */
-        private ByteBuffer dataOf(Registers r) {
-            long call = r.rip() - Registers.SYSCALL_INSTRUCTION_BYTES;
-            byte[] existing = readOrEmpty(call, TOTAL_BYTES);
-            byte[] code = Parasite.finishTransferCode();
-            if (existing.length == TOTAL_BYTES && Arrays.equals(existing, 0, CODE_BYTES, code, 0, CODE_BYTES)) {
-                return ByteBuffer.wrap(Arrays.copyOfRange(existing, CODE_BYTES, TOTAL_BYTES))
-                        .order(ByteOrder.LITTLE_ENDIAN);
-            }
-            return ByteBuffer.allocate(TOTAL_BYTES - CODE_BYTES)
-                    .order(ByteOrder.LITTLE_ENDIAN)
-                    .putLong(0)
-                    .putLong(r.rip())
-                    .putLong(r.argument(1))
-                    .putLong(r.argument(2))
-                    .putLong(r.argument(3));
+        if (stopped.origRax() == Nr.RECVMSG) {
+            message.putLong(MESSAGE_NAME, 0);
         }
-
-        /**
-         * Returns the iovecs that remain after the first {@code doneBytes} bytes of data, and adds their lengths to
-         * {@link #bytes}.
-         */
-        private ByteBuffer remainingVectors(long address, long count, long doneBytes) {
-            int vectorCount = Math.clamp(count, 0, MAX_VECTORS);
-            ByteBuffer all = read(address, vectorCount * VECTOR_BYTES);
-            ByteBuffer rest = ByteBuffer.allocate(all.capacity()).order(ByteOrder.LITTLE_ENDIAN);
-            long skip = doneBytes;
-            for (int i = 0; i < vectorCount; i++) {
-                long length = all.getLong(i * VECTOR_BYTES + Long.BYTES);
-                long skipped = Math.min(skip, length);
-                skip -= skipped;
-                if (length > skipped) {
-                    rest.putLong(all.getLong(i * VECTOR_BYTES) + skipped).putLong(length - skipped);
-                    bytes += length - skipped;
-                }
-            }
-            return rest.flip();
-        }
+        message.putLong(MESSAGE_CONTROL, 0).putLong(MESSAGE_CONTROL_LENGTH, 0);
+        return frames.enter(stopped, stopped).map(r -> {
+            message.putLong(MESSAGE_VECTORS, region.storeVectors(vectors));
+            message.putLong(MESSAGE_COUNT, vectors.length / VECTOR_BYTES);
+            return with(r, 1, frames.storeStructure(r, bytes));
+        });
     }
 
-    /** Writes code, data and iovecs into the program. Returns the registers with which the thread starts this code. */
-    private Registers writeFinishCode(Remainder rest) {
-        int size = TOTAL_BYTES + MESSAGE_BYTES + rest.vectors.limit();
-        long start = new FinishCodeRegion(process).reserve(size);
-        long message = start + TOTAL_BYTES;
-        long vectors = message + MESSAGE_BYTES;
-        ByteBuffer bytes = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
-        bytes.put(Parasite.finishTransferCode(), 0, CODE_BYTES).put(rest.data.rewind());
-        Registers r = rest.next;
-        if (r.origRax() == Nr.SENDMSG) {
-            bytes.put(read(r.argument(1), MESSAGE_BYTES));
-            bytes.putLong(TOTAL_BYTES + MESSAGE_VECTORS, vectors);
-            bytes.putLong(TOTAL_BYTES + MESSAGE_COUNT, rest.vectors.limit() / VECTOR_BYTES);
-            bytes.putLong(TOTAL_BYTES + MESSAGE_CONTROL, 0).putLong(TOTAL_BYTES + MESSAGE_CONTROL + Long.BYTES, 0);
-            r.argument(1, message);
-        } else if (rest.vectors.limit() > 0) {
-            r.argument(1, vectors);
-            r.argument(2, rest.vectors.limit() / VECTOR_BYTES);
+    private Optional<Registers> restOfMessages(Registers stopped) {
+        long next = stopped.argument(1) + stopped.rax() * MULTI_MESSAGE_BYTES;
+        if (stopped.origRax() == Nr.SENDMMSG && !isSentCompletely(next - MULTI_MESSAGE_BYTES)) {
+            return Optional.empty(); // further messages would leave a gap in the stream
         }
-        bytes.position(TOTAL_BYTES + MESSAGE_BYTES).put(rest.vectors);
-        Parasite.write(process.pid(), start, bytes.array());
-        r.rax(r.origRax());
-        r.origRax(-1);
-        r.rip(start);
+        long requested = Integer.toUnsignedLong((int) stopped.argument(2));
+        return restOfCount(stopped, 2, Math.min(requested, MAX_MESSAGES)).map(r -> with(r, 1, next));
+    }
+
+    private boolean isSentCompletely(long address) {
+        ByteBuffer message = read(address, MULTI_MESSAGE_BYTES);
+        long sent = message.getInt(MESSAGE_LENGTH);
+        return vectorsBetween(message.getLong(MESSAGE_VECTORS), message.getLong(MESSAGE_COUNT), sent, AwaitedAmount.ALL)
+                        .length
+                == 0;
+    }
+
+    /** Returns iovecs for the bytes {@code from} to {@code to} of the data that an array of iovecs describes. */
+    private byte[] vectorsBetween(long address, long count, long from, long to) {
+        ByteBuffer all = read(address, Math.clamp(count, 0, MAX_VECTORS) * VECTOR_BYTES);
+        ByteBuffer part = ByteBuffer.allocate(all.capacity()).order(ByteOrder.LITTLE_ENDIAN);
+        long position = 0;
+        while (all.hasRemaining()) {
+            long base = all.getLong();
+            long length = all.getLong();
+            long first = Math.max(position, from);
+            long end = Math.min(position + length, to);
+            if (first < end) {
+                part.putLong(base + first - position).putLong(end - first);
+            }
+            position += length;
+        }
+        return Arrays.copyOf(part.array(), part.position());
+    }
+
+    private static Registers with(Registers r, int argument, long value) {
+        r.argument(argument, value);
         return r;
     }
 
     private ByteBuffer read(long address, int length) {
-        return ByteBuffer.wrap(process.memory().read(process.pid(), address, length))
-                .order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private byte[] readOrEmpty(long address, int length) {
-        try {
-            return process.memory().read(process.pid(), address, length);
-        } catch (KernelException unmapped) {
-            return new byte[0];
-        }
+        byte[] bytes = length == 0 ? new byte[0] : process.memory().read(process.pid(), address, length);
+        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 }

@@ -13,7 +13,7 @@ import org.fulcrum.runtime.platform.ThreadImage;
  * Shortens relative timeouts of waits that a move has interrupted. Only the kernel that runs a call knows how much of
  * its timeout is left. If another kernel repeated the call with the full timeout, a program that moves often might
  * never finish waiting. The runtime therefore replaces the timeout argument with the remaining time before the thread
- * repeats the call. Programs do not read the argument's register after the call, so they do not notice the change.
+ * repeats the call. {@link ContinuedCalls#addTimedWait} hides this change from the program.
  *
  * <p>Calls that wait until a fixed time need no change. {@link RemainingTimeout} handles calls for which the kernel
  * writes the remaining time into the program's memory. Confined to the tracer thread.
@@ -202,7 +202,7 @@ final class InterruptedWaits {
     }
 
     /** Converts nanoseconds to milliseconds. Rounds up, as the kernel does, so that no wait is too short. */
-    private static long millis(long nanos) {
+    static long millis(long nanos) {
         return Math.clamp((nanos + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI, 0, Integer.MAX_VALUE);
     }
 }

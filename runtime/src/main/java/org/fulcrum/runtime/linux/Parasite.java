@@ -64,18 +64,9 @@ public final class Parasite {
                 ParasiteLayout.INJECTION_POINT + ParasiteLayout.INJECTION_POINT_BYTES);
     }
 
-    /** Returns the code with which a thread completes a read or write that a move has interrupted. */
-    static byte[] finishTransferCode() {
-        return Arrays.copyOfRange(
-                CODE,
-                ParasiteLayout.FINISH_TRANSFER,
-                ParasiteLayout.FINISH_TRANSFER + ParasiteLayout.FINISH_TRANSFER_BYTES);
-    }
-
-    /** Returns the code with which a thread waits in poll(2) before it makes a call again. */
-    static byte[] finishWaitCode() {
-        return Arrays.copyOfRange(
-                CODE, ParasiteLayout.FINISH_WAIT, ParasiteLayout.FINISH_WAIT + ParasiteLayout.FINISH_WAIT_BYTES);
+    /** Returns the code with which a thread completes a call that a move has interrupted. */
+    static byte[] finishCode() {
+        return Arrays.copyOfRange(CODE, ParasiteLayout.FINISH, ParasiteLayout.FINISH + ParasiteLayout.FINISH_BYTES);
     }
 
     /** Writes code into the memory of a traced process, even into pages that the process itself cannot write. */

@@ -30,13 +30,21 @@ public final class RemainingTimeout {
      */
     public void shorten(int nr, long[] arguments, long waitedNanos) {
         switch (nr) {
-            case Nr.PPOLL -> shorten(arguments[2], 1, waitedNanos);
-            case Nr.PSELECT6 -> shorten(arguments[4], 1, waitedNanos);
-            case Nr.SELECT -> shorten(arguments[4], MICRO_NANOS, waitedNanos);
+            case Nr.PPOLL, Nr.PSELECT6 -> shorten(arguments[selectTimeoutArgument(nr)], 1, waitedNanos);
+            case Nr.SELECT -> shorten(arguments[selectTimeoutArgument(nr)], MICRO_NANOS, waitedNanos);
             case Nr.NANOSLEEP -> shorten(arguments[1], 1, waitedNanos);
             case Nr.CLOCK_NANOSLEEP -> shorten((arguments[1] & TIMER_ABSTIME) == 0 ? arguments[3] : 0, 1, waitedNanos);
             default -> {}
         }
+    }
+
+    /** Returns the index of the timeout among the arguments of select, pselect6 or ppoll; -1 for other calls. */
+    static int selectTimeoutArgument(int nr) {
+        return switch (nr) {
+            case Nr.PPOLL -> 2;
+            case Nr.SELECT, Nr.PSELECT6 -> 4;
+            default -> -1;
+        };
     }
 
     private void shorten(long address, long unitNanos, long waitedNanos) {

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.OptionalInt;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Opcodes;
@@ -57,6 +58,10 @@ final class RestartedCall {
 
     /** Returns the number of the call that is made at an address. -1 if the call cannot be identified. */
     private int callNumberAt(long instruction) {
+        OptionalInt inFrame = CallFrames.callNumber(process, registers, instruction);
+        if (inFrame.isPresent()) {
+            return inFrame.getAsInt();
+        }
         byte[] before = read(instruction - Opcodes.MOV_EAX_BYTES, Opcodes.MOV_EAX_BYTES);
         if (before.length == Opcodes.MOV_EAX_BYTES && before[0] == Opcodes.MOV_EAX) {
             int nr = ByteBuffer.wrap(before).order(ByteOrder.LITTLE_ENDIAN).getInt(1);

@@ -6,12 +6,7 @@ import org.fulcrum.runtime.abi.Nr;
  * Reads the timeouts that limit how long calls wait for a socket (socket(7), SO_RCVTIMEO and SO_SNDTIMEO). Thread-safe.
  */
 public final class SocketTimeouts {
-    private static final int SOL_SOCKET = 1;
-    private static final int TIMEVAL_BYTES = 16;
-    private static final long SECOND_NANOS = 1_000_000_000;
-    private static final long MICRO_NANOS = 1000;
-
-    /** Direction of the transfer for which a call waits. */
+    /** Direction in which a call waits for the socket in its first argument. */
     enum Direction {
         /** The call receives data or accepts a connection. */
         IN(1, SocketCalls.SO_RCVTIMEO),
@@ -36,7 +31,8 @@ public final class SocketTimeouts {
         static Direction of(long nr) {
             return switch ((int) nr) {
                 case Nr.READ, Nr.READV, Nr.RECVFROM, Nr.RECVMSG, Nr.RECVMMSG, Nr.ACCEPT, Nr.ACCEPT4 -> IN;
-                case Nr.WRITE, Nr.WRITEV, Nr.SENDTO, Nr.SENDMSG, Nr.SENDMMSG -> OUT;
+                case Nr.PREADV2, Nr.SPLICE -> IN;
+                case Nr.WRITE, Nr.WRITEV, Nr.SENDTO, Nr.SENDMSG, Nr.SENDMMSG, Nr.PWRITEV2, Nr.SENDFILE -> OUT;
                 default -> NONE;
             };
         }
@@ -53,19 +49,11 @@ public final class SocketTimeouts {
      */
     public static long nanos(int pid, long nr, long fd) {
         Direction direction = Direction.of(nr);
-        long pidfd = direction == Direction.NONE ? -1 : Kernel.call(Nr.PIDFD_OPEN, pid, 0);
-        if (pidfd < 0) {
+        if (direction == Direction.NONE) {
             return 0;
         }
-        int socket = Descriptors.copyFromProcess((int) pidfd, (int) fd);
-        Descriptors.close((int) pidfd);
-        if (socket < 0) {
-            return 0;
+        try (OpenFileCopy socket = OpenFileCopy.of(pid, (int) fd)) {
+            return socket.timeoutNanos(direction.option);
         }
-        NativeMemory m = new NativeMemory(TIMEVAL_BYTES + Integer.BYTES);
-        m.putInt(TIMEVAL_BYTES, TIMEVAL_BYTES);
-        Kernel.call(Nr.GETSOCKOPT, socket, SOL_SOCKET, direction.option, m.address(), m.at(TIMEVAL_BYTES), 0);
-        Descriptors.close(socket); // if the descriptor is not a socket, the memory stays 0
-        return m.getLong(0) * SECOND_NANOS + m.getLong(Long.BYTES) * MICRO_NANOS;
     }
 }

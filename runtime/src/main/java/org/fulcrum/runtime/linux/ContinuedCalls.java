@@ -1,0 +1,134 @@
+package org.fulcrum.runtime.linux;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.platform.ThreadImage;
+import org.fulcrum.runtime.platform.Vma;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The interrupted calls of one capture that must continue with other arguments than the program has given. The calls
+ * are noted while the threads are read, when the process must not be changed yet. Later their threads get frames of
+ * {@link CallFrames}. Confined to the tracer thread.
+ */
+final class ContinuedCalls {
+    /** Matches the paths of the shared libraries of glibc and musl that make system calls. */
+    private static final Pattern C_LIBRARY = Pattern.compile("/(libc|libpthread|ld-musl)[.-][^/]*$");
+
+    private static final int TIMEOUT_BYTES = 16;
+
+    private final TracedProcess process;
+    private final CallFrames frames;
+    private final InterruptedTransfers transfers;
+
+    /** Computes the registers with which a thread continues, by tid at home. Empty leaves the thread unchanged. */
+    private final Map<Integer, Supplier<Optional<Registers>>> continuations = new HashMap<>();
+
+    private boolean needsRuntime;
+    private @Nullable List<Vma> cLibrary;
+
+    ContinuedCalls(TracedProcess process) {
+        this.process = process;
+        FinishCodeRegion region = new FinishCodeRegion(process);
+        frames = new CallFrames(process, region);
+        transfers = new InterruptedTransfers(process, region, frames);
+    }
+
+    /** Returns whether a call would end too early or too late if the kernel simply resumed its thread. */
+    boolean needsRuntime() {
+        return needsRuntime;
+    }
+
+    /**
+     * Notes a transfer that has returned less than its {@link AwaitedAmount}.
+     *
+     * @param stopped registers directly after the call, as in the other methods
+     * @param remainingNanos rest of the socket timeout, in nanoseconds; 0 if there is no timeout
+     */
+    void addTransfer(int tid, Registers stopped, long awaited, long remainingNanos) {
+        needsRuntime = true;
+        continuations.put(
+                tid,
+                () -> transfers.rest(stopped, awaited).map(r -> {
+                    if (remainingNanos > 0) {
+                        frames.pollFirst(r, remainingNanos);
+                    } else {
+                        r.rewind();
+                    }
+                    return r;
+                }));
+    }
+
+    /**
+     * Notes a wait with a socket timeout. Such a call has no argument for the remaining time, so a poll precedes it.
+     */
+    void addSocketWait(int tid, Registers stopped, long remainingNanos) {
+        needsRuntime = true;
+        continuations.put(
+                tid,
+                () -> frames.enter(stopped, stopped).map(r -> {
+                    frames.pollFirst(r, remainingNanos);
+                    return r;
+                }));
+    }
+
+    /**
+     * Notes a wait whose timeout argument is replaced during the move. The program may use the argument's register
+     * again, because the kernel never changes it. The functions of the C library do not use it again, so their threads
+     * get no frame. Debuggers and pthread_cancel(3) can then still unwind the stacks of these threads.
+     *
+     * @param next registers with which the thread repeats the call
+     */
+    void addTimedWait(int tid, Registers stopped, Registers next) {
+        continuations.put(tid, () -> {
+            try {
+                return isInCLibrary(stopped.rip()) ? Optional.empty() : frames.enter(stopped, next);
+            } catch (KernelException noMapping) {
+                return Optional.empty(); // a program at its memory limit must still be able to come home
+            }
+        });
+    }
+
+    /**
+     * Notes a wait whose remaining time the kernel could not write back. The call continues with a copy of its timeout.
+     *
+     * @param next registers with which the thread repeats the call
+     */
+    void addWaitWithReadOnlyTimeout(int tid, Registers stopped, Registers next, long waitedNanos) {
+        int nr = (int) stopped.origRax();
+        int argument = RemainingTimeout.selectTimeoutArgument(nr);
+        continuations.put(
+                tid,
+                () -> frames.enter(stopped, next).map(r -> {
+                    byte[] timeout = process.memory().read(process.pid(), r.argument(argument), TIMEOUT_BYTES);
+                    r.argument(argument, frames.storeStructure(r, timeout));
+                    new RemainingTimeout(process.pid()).shorten(nr, r.arguments(), waitedNanos);
+                    return r;
+                }));
+    }
+
+    /** Returns the threads, changed so that each noted call continues. Needs the scratch region. */
+    List<ThreadImage> applyTo(List<ThreadImage> threads) {
+        return threads.stream()
+                .map(t -> continuations
+                        .getOrDefault(t.tid(), Optional::empty)
+                        .get()
+                        .map(t::withRegisters)
+                        .orElse(t))
+                .toList();
+    }
+
+    private boolean isInCLibrary(long address) {
+        if (cLibrary == null) {
+            cLibrary = process.mappings().stream()
+                    .filter(v -> C_LIBRARY.matcher(v.path()).find())
+                    .toList();
+        }
+        return cLibrary.stream().anyMatch(v -> v.overlaps(address, address + 1));
+    }
+}
