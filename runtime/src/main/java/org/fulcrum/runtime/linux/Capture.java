@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Errno;
@@ -68,8 +67,6 @@ public final class Capture {
     private static final int FIRST_FIELD = 3;
 
     private final TracedProcess process;
-    private final SleepTimes sleeps;
-    private final InterruptedCalls interruptedCalls;
     private final ContinuedCalls continuedCalls;
     private final InterruptedWaits timedWaits;
     private long readAtNanos;
@@ -90,10 +87,8 @@ public final class Capture {
      */
     Capture(TracedProcess process, SleepTimes sleeps, InterruptedCalls cutCalls) {
         this.process = process;
-        this.sleeps = sleeps;
-        this.interruptedCalls = cutCalls;
         timedWaits = new InterruptedWaits(process);
-        continuedCalls = new ContinuedCalls(process);
+        continuedCalls = new ContinuedCalls(process, sleeps, cutCalls, timedWaits);
     }
 
     /** Returns a capture for a process that runs on its home node. */
@@ -146,10 +141,10 @@ public final class Capture {
         RestartedCall.repeatOwnCall(process, registers);
         Registers stopped = registers.copy();
         if (InterruptedTransfers.hasTransferred(stopped) && !isSignalled(tid, hostTid, mask)) {
-            continueTransfer(tid, stopped);
+            continuedCalls.noteTransfer(tid, stopped);
         }
         if (prepareRestart(registers)) {
-            shortenWait(tid, stopped, registers);
+            continuedCalls.noteWait(tid, stopped, registers);
         }
         abortSequence(registers, rseq[0]);
         byte[] extended = ptrace.extendedState(hostTid);
@@ -171,37 +166,6 @@ public final class Capture {
                 0,
                 pending,
                 Scheduling.of(hostTid));
-    }
-
-    private void continueTransfer(int tid, Registers stopped) {
-        long awaited =
-                stopped.origRax() == Nr.GETRANDOM ? AwaitedAmount.ALL : interruptedCalls.awaitedAmount(tid, stopped);
-        if (stopped.rax() < awaited) {
-            continuedCalls.addTransfer(tid, stopped, awaited, remainingSocketNanos(tid, stopped));
-        }
-    }
-
-    private void shortenWait(int tid, Registers stopped, Registers next) {
-        int hostTid = process.hostTid(tid);
-        if (InterruptedWaits.isTimed(next)) {
-            timedWaits.shorten(next, sleeps.waitedNanos(hostTid, timedWaits.timeoutNanos(next)));
-            continuedCalls.addTimedWait(tid, stopped, next);
-        } else if (!Arrays.equals(stopped.arguments(), next.arguments())) {
-            continuedCalls.addTimedWait(tid, stopped, next);
-        } else if (hasReadOnlyTimeout(stopped)) {
-            continuedCalls.addWaitWithReadOnlyTimeout(tid, stopped, next, sleeps.waitedNanos(hostTid, Long.MAX_VALUE));
-        } else {
-            long remainingNanos = remainingSocketNanos(tid, stopped);
-            if (remainingNanos > 0) {
-                continuedCalls.addSocketWait(tid, stopped, remainingNanos);
-            }
-        }
-    }
-
-    /** Returns the rest of the socket timeout that limits a call, in nanoseconds; 0 only if there is no timeout. */
-    private long remainingSocketNanos(int tid, Registers stopped) {
-        long timeout = interruptedCalls.timeoutNanos(tid, stopped);
-        return timeout <= 0 ? 0 : Math.max(1, timeout - sleeps.waitedNanos(process.hostTid(tid), timeout));
     }
 
     /**
@@ -269,7 +233,7 @@ public final class Capture {
      * Returns whether a call ended with EINTR because the kernel could not write back its remaining time (fs/select.c,
      * poll_select_finish).
      */
-    private static boolean hasReadOnlyTimeout(Registers r) {
+    static boolean hasReadOnlyTimeout(Registers r) {
         int argument = RemainingTimeout.selectTimeoutArgument((int) r.origRax());
         return r.rax() == -Errno.EINTR && argument >= 0 && r.argument(argument) != 0;
     }

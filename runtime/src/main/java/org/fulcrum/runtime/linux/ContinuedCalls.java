@@ -1,11 +1,13 @@
 package org.fulcrum.runtime.linux;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.Vma;
@@ -23,6 +25,9 @@ final class ContinuedCalls {
     private static final int TIMEOUT_BYTES = 16;
 
     private final TracedProcess process;
+    private final SleepTimes sleeps;
+    private final Capture.InterruptedCalls interruptedCalls;
+    private final InterruptedWaits timedWaits;
     private final CallFrames frames;
     private final InterruptedTransfers transfers;
 
@@ -32,7 +37,14 @@ final class ContinuedCalls {
     private boolean needsRuntime;
     private @Nullable List<Vma> cLibrary;
 
-    ContinuedCalls(TracedProcess process) {
+    ContinuedCalls(
+            TracedProcess process,
+            SleepTimes sleeps,
+            Capture.InterruptedCalls interruptedCalls,
+            InterruptedWaits timedWaits) {
+        this.sleeps = sleeps;
+        this.interruptedCalls = interruptedCalls;
+        this.timedWaits = timedWaits;
         this.process = process;
         FinishCodeRegion region = new FinishCodeRegion(process);
         frames = new CallFrames(process, region);
@@ -45,12 +57,49 @@ final class ContinuedCalls {
     }
 
     /**
-     * Notes a transfer that has returned less than its {@link AwaitedAmount}.
+     * Notes a transfer that has returned a positive result. The call continues if that is less than its
+     * {@link AwaitedAmount}.
      *
      * @param stopped registers directly after the call, as in the other methods
-     * @param remainingNanos rest of the socket timeout, in nanoseconds; 0 if there is no timeout
      */
-    void addTransfer(int tid, Registers stopped, long awaited, long remainingNanos) {
+    void noteTransfer(int tid, Registers stopped) {
+        long awaited =
+                stopped.origRax() == Nr.GETRANDOM ? AwaitedAmount.ALL : interruptedCalls.awaitedAmount(tid, stopped);
+        if (stopped.rax() < awaited) {
+            addTransfer(tid, stopped, awaited, remainingSocketNanos(tid, stopped));
+        }
+    }
+
+    /**
+     * Notes a call that its thread will repeat. The call waits only for the rest of its timeout.
+     *
+     * @param next registers with which the thread repeats the call; this method shortens the timeout in them
+     */
+    void noteWait(int tid, Registers stopped, Registers next) {
+        int hostTid = process.hostTid(tid);
+        if (InterruptedWaits.isTimed(next)) {
+            timedWaits.shorten(next, sleeps.waitedNanos(hostTid, timedWaits.timeoutNanos(next)));
+            addTimedWait(tid, stopped, next);
+        } else if (!Arrays.equals(stopped.arguments(), next.arguments())) {
+            addTimedWait(tid, stopped, next);
+        } else if (Capture.hasReadOnlyTimeout(stopped)) {
+            addWaitWithReadOnlyTimeout(tid, stopped, next, sleeps.waitedNanos(hostTid, Long.MAX_VALUE));
+        } else {
+            long remainingNanos = remainingSocketNanos(tid, stopped);
+            if (remainingNanos > 0) {
+                addSocketWait(tid, stopped, remainingNanos);
+            }
+        }
+    }
+
+    /** Returns the rest of the socket timeout that limits a call, in nanoseconds; 0 only if there is no timeout. */
+    private long remainingSocketNanos(int tid, Registers stopped) {
+        long timeout = interruptedCalls.timeoutNanos(tid, stopped);
+        return timeout <= 0 ? 0 : Math.max(1, timeout - sleeps.waitedNanos(process.hostTid(tid), timeout));
+    }
+
+    /** Continues a transfer. {@code remainingNanos} is the rest of its socket timeout; 0 if there is no timeout. */
+    private void addTransfer(int tid, Registers stopped, long awaited, long remainingNanos) {
         needsRuntime = true;
         continuations.put(
                 tid,
@@ -65,9 +114,10 @@ final class ContinuedCalls {
     }
 
     /**
-     * Notes a wait with a socket timeout. Such a call has no argument for the remaining time, so a poll precedes it.
+     * Continues a wait with a socket timeout. Such a call has no argument for the remaining time, so a poll precedes
+     * it.
      */
-    void addSocketWait(int tid, Registers stopped, long remainingNanos) {
+    private void addSocketWait(int tid, Registers stopped, long remainingNanos) {
         needsRuntime = true;
         continuations.put(
                 tid,
@@ -78,13 +128,13 @@ final class ContinuedCalls {
     }
 
     /**
-     * Notes a wait whose timeout argument is replaced during the move. The program may use the argument's register
+     * Continues a wait whose timeout argument is replaced during the move. The program may use the argument's register
      * again, because the kernel never changes it. The functions of the C library do not use it again, so their threads
      * get no frame. Debuggers and pthread_cancel(3) can then still unwind the stacks of these threads.
      *
      * @param next registers with which the thread repeats the call
      */
-    void addTimedWait(int tid, Registers stopped, Registers next) {
+    private void addTimedWait(int tid, Registers stopped, Registers next) {
         continuations.put(tid, () -> {
             try {
                 return isInCLibrary(stopped.rip()) ? Optional.empty() : frames.enter(stopped, next);
@@ -95,11 +145,12 @@ final class ContinuedCalls {
     }
 
     /**
-     * Notes a wait whose remaining time the kernel could not write back. The call continues with a copy of its timeout.
+     * Continues a wait whose remaining time the kernel could not write back. The call continues with a copy of its
+     * timeout.
      *
      * @param next registers with which the thread repeats the call
      */
-    void addWaitWithReadOnlyTimeout(int tid, Registers stopped, Registers next, long waitedNanos) {
+    private void addWaitWithReadOnlyTimeout(int tid, Registers stopped, Registers next, long waitedNanos) {
         int nr = (int) stopped.origRax();
         int argument = RemainingTimeout.selectTimeoutArgument(nr);
         continuations.put(

@@ -13,7 +13,7 @@ import org.fulcrum.runtime.platform.ThreadImage;
  * Shortens relative timeouts of waits that a move has interrupted. Only the kernel that runs a call knows how much of
  * its timeout is left. If another kernel repeated the call with the full timeout, a program that moves often might
  * never finish waiting. The runtime therefore replaces the timeout argument with the remaining time before the thread
- * repeats the call. {@link ContinuedCalls#addTimedWait} hides this change from the program.
+ * repeats the call. {@link ContinuedCalls} hides this change from the program.
  *
  * <p>Calls that wait until a fixed time need no change. {@link RemainingTimeout} handles calls for which the kernel
  * writes the remaining time into the program's memory. Confined to the tracer thread.
