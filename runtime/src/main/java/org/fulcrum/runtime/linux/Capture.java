@@ -40,6 +40,10 @@ public final class Capture {
             Nr.READV,
             Nr.WRITE,
             Nr.WRITEV,
+            Nr.PREADV2,
+            Nr.PWRITEV2,
+            Nr.SENDFILE,
+            Nr.SPLICE,
             Nr.ACCEPT,
             Nr.ACCEPT4,
             Nr.CONNECT, // can be repeated: a second call waits for the connection in progress
@@ -63,20 +67,14 @@ public final class Capture {
     private static final int FIRST_FIELD = 3;
 
     private final TracedProcess process;
-    private final SleepTimes sleeps;
-    private final InterruptedCalls interruptedCalls;
-    private final List<InterruptedTransfers.PartialTransfer> partialTransfers = new ArrayList<>();
-    private final List<SocketWaits.Wait> socketWaits = new ArrayList<>();
+    private final ContinuedCalls continuedCalls;
     private final InterruptedWaits timedWaits;
     private long readAtNanos;
 
     /** Answers questions about interrupted calls. The answers come from the node where the calls' files are open. */
     interface InterruptedCalls {
-        /**
-         * Returns whether a call that has transferred some bytes would have continued if its thread had not been
-         * stopped.
-         */
-        boolean wouldContinue(int tid, Registers registers);
+        /** Returns the {@link AwaitedAmount} of a call that has transferred some bytes or messages. */
+        long awaitedAmount(int tid, Registers registers);
 
         /** Returns the socket timeout that limits a call, in nanoseconds; 0 if there is none. */
         long timeoutNanos(int tid, Registers registers);
@@ -89,17 +87,16 @@ public final class Capture {
      */
     Capture(TracedProcess process, SleepTimes sleeps, InterruptedCalls cutCalls) {
         this.process = process;
-        this.sleeps = sleeps;
-        this.interruptedCalls = cutCalls;
         timedWaits = new InterruptedWaits(process);
+        continuedCalls = new ContinuedCalls(process, sleeps, cutCalls, timedWaits);
     }
 
     /** Returns a capture for a process that runs on its home node. */
     static Capture atHome(TracedProcess process, SleepTimes sleeps) {
         return new Capture(process, sleeps, new InterruptedCalls() {
             @Override
-            public boolean wouldContinue(int tid, Registers registers) {
-                return InterruptedTransfers.endsEarly(process.pid(), registers);
+            public long awaitedAmount(int tid, Registers registers) {
+                return AwaitedAmount.ofInterruptedCall(process.pid(), (int) registers.origRax(), registers.arguments());
             }
 
             @Override
@@ -111,7 +108,7 @@ public final class Capture {
 
     /** Returns whether a thread has an interrupted call that must continue. Valid after {@link #readThreads}. */
     boolean hasInterruptedCall() {
-        return !partialTransfers.isEmpty() || !socketWaits.isEmpty();
+        return continuedCalls.needsRuntime();
     }
 
     /**
@@ -119,10 +116,7 @@ public final class Capture {
      * region, the runtime's memory in the process.
      */
     List<ThreadImage> withContinuedCalls(List<ThreadImage> threads) {
-        return new SocketWaits(process)
-                .withRemainingTimeouts(
-                        new InterruptedTransfers(process).withContinuedTransfers(threads, partialTransfers),
-                        socketWaits);
+        return continuedCalls.applyTo(threads);
     }
 
     /**
@@ -145,13 +139,12 @@ public final class Capture {
         long mask = ptrace.signalMask(hostTid);
         long[] rseq = ptrace.restartableSequence(hostTid);
         RestartedCall.repeatOwnCall(process, registers);
-        if (InterruptedTransfers.hasTransferred(registers)
-                && !isSignalled(tid, hostTid, mask)
-                && interruptedCalls.wouldContinue(tid, registers)) {
-            partialTransfers.add(new InterruptedTransfers.PartialTransfer(tid, registers.copy()));
+        Registers stopped = registers.copy();
+        if (InterruptedTransfers.hasTransferred(stopped) && !isSignalled(tid, hostTid, mask)) {
+            continuedCalls.noteTransfer(tid, stopped);
         }
         if (prepareRestart(registers)) {
-            shortenWait(tid, registers);
+            continuedCalls.noteWait(tid, stopped, registers);
         }
         abortSequence(registers, rseq[0]);
         byte[] extended = ptrace.extendedState(hostTid);
@@ -173,18 +166,6 @@ public final class Capture {
                 0,
                 pending,
                 Scheduling.of(hostTid));
-    }
-
-    private void shortenWait(int tid, Registers registers) {
-        int hostTid = process.hostTid(tid);
-        if (InterruptedWaits.isTimed(registers)) {
-            timedWaits.shorten(registers, sleeps.waitedNanos(hostTid, timedWaits.timeoutNanos(registers)));
-            return;
-        }
-        long timeout = interruptedCalls.timeoutNanos(tid, registers);
-        if (timeout > 0) {
-            socketWaits.add(new SocketWaits.Wait(tid, timeout - sleeps.waitedNanos(hostTid, timeout)));
-        }
     }
 
     /**
@@ -244,7 +225,17 @@ public final class Capture {
      * call.
      */
     static boolean endedByTracer(Registers r) {
-        return r.rax() == -Errno.EINTR && INTERRUPTED_WITHOUT_RESTART.contains((int) r.origRax());
+        return r.rax() == -Errno.EINTR && INTERRUPTED_WITHOUT_RESTART.contains((int) r.origRax())
+                || hasReadOnlyTimeout(r);
+    }
+
+    /**
+     * Returns whether a call ended with EINTR because the kernel could not write back its remaining time (fs/select.c,
+     * poll_select_finish).
+     */
+    static boolean hasReadOnlyTimeout(Registers r) {
+        int argument = RemainingTimeout.selectTimeoutArgument((int) r.origRax());
+        return r.rax() == -Errno.EINTR && argument >= 0 && r.argument(argument) != 0;
     }
 
     /**
