@@ -169,6 +169,9 @@ public final class Nr {
     /** fcntl(2). */
     public static final int FCNTL = 72;
 
+    /** getdents(2). */
+    public static final int GETDENTS = 78;
+
     /** getrusage(2). */
     public static final int GETRUSAGE = 98;
 

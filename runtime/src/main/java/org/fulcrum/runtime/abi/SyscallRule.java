@@ -137,6 +137,8 @@ public record SyscallRule(
         OUT,
         /** A pointer to a fixed number of bytes, in and out. */
         BOTH,
+        /** Like {@link #BOTH}, but the call succeeds even if the bytes cannot be written. */
+        TIMEOUT,
         /**
          * A pointer to bytes, in. Another argument contains their number. A head of fixed size may come before them.
          */

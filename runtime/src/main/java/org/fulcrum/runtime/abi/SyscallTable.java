@@ -173,6 +173,7 @@ public final class SyscallTable {
             case 'i' -> Shape.IN;
             case 'o' -> Shape.OUT;
             case 'b' -> Shape.BOTH;
+            case 't' -> Shape.TIMEOUT;
             case 'I' -> Shape.IN_COUNTED;
             case 'O' -> Shape.OUT_COUNTED;
             case 'B' -> Shape.BOTH_COUNTED;

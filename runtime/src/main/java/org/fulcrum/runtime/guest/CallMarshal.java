@@ -5,6 +5,7 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SyscallRule;
 import org.fulcrum.runtime.abi.SyscallRule.Argument;
 import org.fulcrum.runtime.guest.NestedCalls.MessageDirection;
+import org.fulcrum.runtime.linux.MappingQuery;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.Signals;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Converts a system call of a body into a request frame. Reads the input of the call from the body's memory, and notes
  * where the output belongs. Not thread-safe.
  */
-final class CallMarshal {
+final class CallMarshal implements AutoCloseable {
     /** Result for a call that cannot be forwarded. The process must return to its home node and make the call there. */
     static final long NEEDS_HOME = Long.MIN_VALUE;
 
@@ -32,6 +33,7 @@ final class CallMarshal {
     private static final long NEVER_BLOCKED = Signals.bit(Signals.SIGKILL) | Signals.bit(Signals.SIGSTOP);
 
     private final HostFiles hostFiles;
+    private final MappingQuery mappings;
     private final RequestFrame frame;
     private final NestedCalls nested;
     private final CountedBuffers countedBuffers;
@@ -50,11 +52,12 @@ final class CallMarshal {
     CallMarshal(int bodyPid, int homePid) {
         this.bodyPid = bodyPid;
         hostFiles = new HostFiles(homePid);
-        frame = new RequestFrame(bodyPid);
+        mappings = new MappingQuery(bodyPid);
+        frame = new RequestFrame(mappings);
         Vectors vectors = new Vectors(frame);
         nested = new NestedCalls(frame, vectors);
         countedBuffers = new CountedBuffers(frame);
-        transfers = new TransferCalls(bodyPid, frame, vectors, nested, countedBuffers);
+        transfers = new TransferCalls(mappings, frame, vectors, nested, countedBuffers);
     }
 
     /**
@@ -107,6 +110,7 @@ final class CallMarshal {
         transfers.begin(arguments);
         homeNr = nr;
         homeNr = translate(nr, rule);
+        homeNr = homeNr < 0 ? homeNr : transfers.finish((int) homeNr);
         if (homeNr < 0) {
             return homeNr;
         }
@@ -132,13 +136,13 @@ final class CallMarshal {
             case Nr.PWRITEV -> transfers.fromVector(Nr.PWRITE64);
             case Nr.PREADV2 ->
                 arguments[5] != 0
-                        ? nested(nr, nested.vector(MessageDirection.RECEIVED))
+                        ? transfers.fromVectorWithFlags(nr)
                         : transfers.fromVector(arguments[3] == -1 ? Nr.READ : Nr.PREAD64);
             case Nr.PWRITEV2 ->
                 arguments[5] != 0
-                        ? nested(nr, nested.vector(MessageDirection.SENT))
+                        ? transfers.fromVectorWithFlags(nr)
                         : transfers.fromVector(arguments[3] == -1 ? Nr.WRITE : Nr.PWRITE64);
-            case Nr.SENDTO -> isZeroCopy(arguments[3]) ? NEEDS_HOME : convertByRule(nr, rule);
+            case Nr.SENDTO -> isZeroCopy(arguments[3]) ? NEEDS_HOME : transfers.send();
             case Nr.SENDMSG -> isZeroCopy(arguments[2]) ? NEEDS_HOME : transfers.sendMessage();
             case Nr.RECVFROM -> transfers.receive();
             case Nr.RECVMSG -> nested(nr, nested.message(MessageDirection.RECEIVED));
@@ -227,13 +231,14 @@ final class CallMarshal {
             case IN -> frame.addInput(i, pointer, rule.count());
             case OUT -> addOutput(i, pointer, rule.count());
             case BOTH -> frame.addInputOutput(i, pointer, rule.count());
+            case TIMEOUT -> frame.addTimeout(i, pointer, rule.count());
             case IN_COUNTED, BOTH_COUNTED, OUT_WHOLE, OUT_COUNTED ->
                 countedBuffers.addArgument((int) homeNr, i, rule, pointer);
             case SELF_SIZED -> nested.selfSized(i, pointer, rule.count());
             case SIGNAL_EVENT -> addSignalEvent(i, pointer);
             case IN_READABLE -> frame.readable(i, pointer, rule.count());
             case BITS -> addBits(i, pointer, (int) frame.arguments()[rule.count()]);
-            case ADDRESS -> countedBuffers.addAddress(i, pointer, rule.count(), handled);
+            case ADDRESS -> countedBuffers.addAddress((int) homeNr, i, pointer, rule.count(), handled);
             case MASK -> mask(i, pointer, frame.arguments()[i + 1]);
             case MASK_INSIDE -> readNestedMask(i, pointer);
             case SCATTER, GATHER, MESSAGE_IN, MESSAGE_OUT -> NEEDS_HOME;
@@ -293,5 +298,10 @@ final class CallMarshal {
         return homeNr != Nr.TIMER_CREATE && struct.getInt(12) > SIGEV_NONE
                 ? NEEDS_HOME
                 : frame.addInput(i, pointer, SIGEVENT_BYTES);
+    }
+
+    @Override
+    public void close() {
+        mappings.close();
     }
 }

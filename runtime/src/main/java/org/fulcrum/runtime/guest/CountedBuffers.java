@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.guest;
 
-import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.SyscallRule;
 import org.fulcrum.runtime.abi.SyscallRule.Argument;
@@ -22,6 +22,9 @@ final class CountedBuffers {
 
     private static final int MAX_OPTION_BYTES = 64 << 10;
 
+    /** Number of bytes that hold at least one directory entry or event. */
+    private static final int MIN_LIST_BYTES = 512;
+
     private final RequestFrame frame;
     private final NativeMemory length = new NativeMemory(Integer.BYTES);
 
@@ -41,8 +44,30 @@ final class CountedBuffers {
             case IN_COUNTED -> frame.addInput(i, pointer, rule.head() + (int) bytes);
             case BOTH_COUNTED -> frame.addInputOutput(i, pointer, rule.head() + (int) bytes);
             case OUT_WHOLE -> frame.addOutput(i, pointer, (int) bytes, 0);
-            default -> frame.addOutput(i, pointer, (int) bytes, unit);
+            default ->
+                consumesOutput(nr)
+                        ? addConsumedList(i, rule, pointer, (int) bytes)
+                        : frame.addOutput(i, pointer, (int) bytes, unit);
         };
+    }
+
+    /** Returns whether a call returns each element only once, but keeps the elements that it cannot write. */
+    private static boolean consumesOutput(int nr) {
+        return switch (nr) {
+            case Nr.GETDENTS, Nr.GETDENTS64, Nr.EPOLL_WAIT, Nr.EPOLL_PWAIT, Nr.EPOLL_PWAIT2 -> true;
+            default -> false;
+        };
+    }
+
+    /** Adds the buffer of such a call. The home node returns only as many elements as the program can receive. */
+    private long addConsumedList(int i, Argument rule, long pointer, int bytes) {
+        int usable = frame.writable(new long[] {pointer, bytes}, bytes);
+        if (usable < Math.min(bytes, MIN_LIST_BYTES)) {
+            return usable == 0 ? addUnusable(i) : CallMarshal.NEEDS_HOME;
+        }
+        int count = usable / rule.unit();
+        frame.arguments()[rule.count()] = count;
+        return frame.addOutput(i, pointer, count * rule.unit(), rule.unit());
     }
 
     /**
@@ -69,7 +94,8 @@ final class CountedBuffers {
             return CallMarshal.NEEDS_HOME;
         }
         if (count > maxCount) {
-            if (!isOutput && !LargeTransfer.isDivisible(nr)) {
+            // Many calls take the length as an int, and reject what does not fit.
+            if (!LargeTransfer.isDivisible(nr) && (!isOutput || count > Integer.MAX_VALUE / unit)) {
                 return CallMarshal.NEEDS_HOME;
             }
             frame.arguments()[countArgument] = maxCount;
@@ -81,11 +107,11 @@ final class CountedBuffers {
      * Adds a socket address or option, and its length, to which another argument points. The call may change both, as
      * getsockname(2) and getsockopt(2) do.
      */
-    long addAddress(int i, long pointer, int lengthArgument, boolean[] handled) {
+    long addAddress(int nr, int i, long pointer, int lengthArgument, boolean[] handled) {
         long lengthPointer = frame.arguments()[lengthArgument];
         handled[lengthArgument] = true;
         if (lengthPointer == 0) {
-            return pointer == 0 ? 0 : -Errno.EFAULT;
+            return pointer == 0 ? 0 : CallMarshal.NEEDS_HOME;
         }
         long failed = frame.peek(lengthPointer, length, 4);
         if (failed < 0) {
@@ -94,6 +120,13 @@ final class CountedBuffers {
         int bytes = length.getInt(0);
         if (bytes > MAX_OPTION_BYTES) {
             return CallMarshal.NEEDS_HOME;
+        }
+        if (pointer != 0 && (nr == Nr.ACCEPT || nr == Nr.ACCEPT4)) {
+            int total = Integer.BYTES + Math.max(0, bytes);
+            if (frame.writable(new long[] {lengthPointer, Integer.BYTES, pointer, total - Integer.BYTES}, total)
+                    < total) {
+                return CallMarshal.NEEDS_HOME; // the program must not get a descriptor without learning its number
+            }
         }
         long result = pointer == 0 || bytes <= 0 ? 0 : frame.addInputOutput(i, pointer, bytes);
         return result < 0 ? result : frame.addInputOutput(lengthArgument, lengthPointer, 4);

@@ -16,7 +16,7 @@ import org.fulcrum.runtime.platform.ResourceUsage;
 /**
  * Answers reads of files in /proc/self that would show the deputy instead of the program. This node sends the contents
  * of the body's own file to the home node, which completes the read with them. Only files with statistics are handled
- * this way. To read any other such file, the program returns to its home node.
+ * this way. For any other access to a file that the home node reports as special, the program returns home.
  */
 final class FigureAnswers {
     private static final long TICK_MICROS = 10_000;
@@ -43,14 +43,15 @@ final class FigureAnswers {
     }
 
     /**
-     * Repeats a read for which the home node reported that the file shows the deputy.
+     * Handles a call that the home node has not executed because of its file ({@link CallLayout#SPECIAL_FILE}).
      *
-     * @param path path of the file on the home node
+     * @param path path of the file on the home node, or a description of the file
      */
-    void answerRead(PendingCall call, String path) throws IOException {
+    void answer(PendingCall call, String path) throws IOException {
+        boolean reads = isRead(call.nr());
         if (context.residency().isFrozen()) {
             pendingCalls.answerRestart(call.hostTid(), call.notification(), -Errno.ERESTARTNOINTR);
-        } else if (ProcSelfFiles.isProvidedByHost(path)) {
+        } else if (reads && call.outs().count() == 1 && ProcSelfFiles.isProvidedByHost(path)) {
             String text = ownContents(path);
             if (text.isEmpty()) {
                 notifications.answer(call.notification(), -Errno.ESRCH); // the thread that the file describes has ended
@@ -58,8 +59,15 @@ final class FigureAnswers {
                 send(call, text.getBytes(StandardCharsets.ISO_8859_1));
             }
         } else {
-            context.returnForCall(call.hostTid(), call.notification(), "read of " + path);
+            context.returnForCall(
+                    call.hostTid(),
+                    call.notification(),
+                    (reads ? "read" : call.rule().name()) + " of " + path);
         }
+    }
+
+    private static boolean isRead(int nr) {
+        return nr == Nr.READ || nr == Nr.PREAD64 || nr == Nr.READV || nr == Nr.PREADV || nr == Nr.PREADV2;
     }
 
     private void send(PendingCall call, byte[] contents) throws IOException {

@@ -14,7 +14,12 @@ final class LargeTransfer {
     /** Maximum size of one read or write on Linux, in bytes (read(2), NOTES). */
     static final long MAX_TRANSFER_BYTES = 0x7fff_f000L;
 
+    private static final int MSG_PEEK = 2;
+    private static final int MSG_TRUNC = 0x20;
     private static final int MSG_WAITALL = 0x100;
+
+    /** Flags of a send that mean the same for a part: MSG_DONTWAIT, MSG_WAITALL, MSG_NOSIGNAL and MSG_MORE. */
+    private static final int FLAGS_FOR_EACH_PART = 0x40 | MSG_WAITALL | 0x4000 | 0x8000;
 
     private final int homeTid;
     private final int nr;
@@ -51,6 +56,22 @@ final class LargeTransfer {
     /** Returns whether a call with this number can be made in parts. */
     static boolean isDivisible(long nr) {
         return nr == Nr.SENDTO || nr == Nr.RECVFROM || nr == Nr.READ || nr == Nr.PREAD64 || isWrite(nr);
+    }
+
+    /**
+     * Returns whether the parts of a call have the same effect as the whole call. The home node checks the conditions
+     * that depend on the file ({@link CallLayout#SHORTENED}).
+     *
+     * @param arguments arguments of the first part
+     */
+    static boolean equalsItsParts(int nr, long[] arguments, long requestedBytes) {
+        long fourth = arguments[3];
+        return switch (nr) {
+            case Nr.PREAD64, Nr.PWRITE64 -> fourth + requestedBytes >= 0; // the kernel rejects an offset that overflows
+            case Nr.SENDTO -> ((int) fourth & ~FLAGS_FOR_EACH_PART) == 0;
+            case Nr.RECVFROM -> (fourth & MSG_WAITALL) == 0 || (fourth & (MSG_PEEK | MSG_TRUNC)) == 0;
+            default -> true;
+        };
     }
 
     /** Returns whether this is the number of write(2) or pwrite(2). */
@@ -139,6 +160,8 @@ final class LargeTransfer {
                 return -Errno.EFAULT;
             }
         }
+        frame.addFlags(CallLayout.CONTINUED);
+        arguments[1] = Vectors.firstAddress(rest);
         arguments[2] = partBytes;
         return frame.finish(homeTid, nr);
     }

@@ -1,18 +1,17 @@
 package org.fulcrum.runtime.guest;
 
-import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /**
  * Converts calls whose arguments point to structures that contain pointers. Examples are messages (sendmsg(2),
  * recvmmsg(2)), vectors that a plain read or write cannot replace, extended attributes, and some socket options and
- * ioctl(2) requests. Each call becomes a request whose buffers point to one another. Methods return 0, a negative
- * errno, or {@link CallMarshal#NEEDS_HOME}. Not thread-safe: belongs to one {@link CallMarshal}.
+ * ioctl(2) requests. Each call becomes a request whose buffers point to one another. Methods return 0 or
+ * {@link CallMarshal#NEEDS_HOME}. Not thread-safe: belongs to one {@link CallMarshal}.
  */
 final class NestedCalls {
     /** Maximum size of a socket address in bytes: struct sockaddr_storage. */
-    private static final int MAX_NAME_BYTES = 128;
+    static final int MAX_NAME_BYTES = 128;
 
     /**
      * Maximum size of a forwarded control block in bytes. The home node's kernel sends at most net.core.optmem_max
@@ -63,7 +62,7 @@ final class NestedCalls {
     }
 
     /** A message of the body: the locations of its bytes, their number, and how many of them the body can access. */
-    private record Message(long[] pieces, int length, int usable) {}
+    private record Message(long[] pieces, int length, int usable, boolean shortened) {}
 
     private final RequestFrame frame;
     private final Vectors vectors;
@@ -127,21 +126,17 @@ final class NestedCalls {
     private long readMessage(MessageDirection way, Message[] messages, int index, int stride) {
         int at = index * stride;
         long total = vectors.read(headers.getLong(at + VECTORS), headers.getLong(at + VECTOR_COUNT));
-        if (total < 0) {
-            return total == -Errno.EINVAL && headers.getLong(at + VECTOR_COUNT) > MAX_MESSAGES
-                    ? -Errno.EMSGSIZE
-                    : total;
+        if (total < 0 || isInvalid(way, headers, at)) {
+            return CallMarshal.NEEDS_HOME;
         }
-        if (headers.getInt(at + NAME_LENGTH) < 0) {
-            return -Errno.EINVAL;
-        }
+        long requested = total;
         limitLength(at + NAME, at + NAME_LENGTH, MAX_NAME_BYTES);
         long control = headers.getLong(at + CONTROL) == 0 ? 0 : headers.getLong(at + CONTROL_LENGTH);
         if (Long.compareUnsigned(control, MAX_CONTROL_BYTES) > 0) {
             return CallMarshal.NEEDS_HOME;
         }
         if (way == MessageDirection.RECEIVED && index == 0 && (frame.arguments()[flagsAt(stride)] & MSG_WAITALL) == 0) {
-            // A smaller buffer is sufficient: a stream may return fewer bytes, and a datagram is smaller.
+            // A smaller buffer is sufficient: a stream may return fewer bytes. The home node checks other sockets.
             total = Math.min(total, CountedBuffers.MAX_BYTES - control - MAX_OVERHEAD_BYTES);
         }
         carriedBytes += total + control + MAX_OVERHEAD_BYTES;
@@ -156,8 +151,16 @@ final class NestedCalls {
         if (stride == MMSGHDR_BYTES) {
             headers.putInt(at + MESSAGE_LENGTH, 0);
         }
-        messages[index] = new Message(vectors.pieces(), length, usable);
+        messages[index] = new Message(vectors.pieces(), length, usable, total < requested);
         return 0;
+    }
+
+    /** Returns whether the struct msghdr at offset {@code at} has a length that the kernel rejects. */
+    static boolean isInvalid(MessageDirection way, NativeMemory header, int at) {
+        return header.getLong(at + NAME) != 0 && header.getInt(at + NAME_LENGTH) < 0
+                || way == MessageDirection.SENT
+                        && header.getLong(at + CONTROL) == 0
+                        && header.getLong(at + CONTROL_LENGTH) != 0;
     }
 
     private static int flagsAt(int stride) {
@@ -187,7 +190,8 @@ final class NestedCalls {
         long[] pieces = new long[words * count];
         for (int i = 0; i < count; i++) {
             for (int w = 0; w < words; w += 2) {
-                boolean kept = changedFields[w] != 0;
+                boolean unusedName = changedFields[w] == NAME_LENGTH && headers.getLong((long) i * stride + NAME) == 0;
+                boolean kept = changedFields[w] != 0 && !unusedName;
                 pieces[i * words + w] = kept ? at + (long) i * stride + changedFields[w] : 0;
                 pieces[i * words + w + 1] = changedFields[w + 1];
             }
@@ -211,6 +215,7 @@ final class NestedCalls {
         } else {
             int flags = (int) frame.arguments()[flagsAt(stride)];
             failed = frame.addReceived(1, message.pieces(), message.usable(), flags);
+            frame.addFlags(message.shortened() ? CallLayout.SHORTENED : 0);
             if (failed == 0 && stride == MMSGHDR_BYTES) {
                 frame.setSizeOffset(at + MESSAGE_LENGTH);
             }
@@ -247,6 +252,7 @@ final class NestedCalls {
      * @param rest number of following bytes that the program cannot access, or 0
      */
     long partlyUsable(MessageDirection way, long[] pieces, int usable, long rest) {
+        frame.arguments()[1] = Vectors.firstAddress(pieces);
         frame.arguments()[2] = rest == 0 ? 1 : 2;
         int holder = vector(usable, rest);
         long failed = way == MessageDirection.SENT
@@ -259,10 +265,10 @@ final class NestedCalls {
     }
 
     /**
-     * Converts a recvfrom(2) without address to a recvmsg(2), for a buffer of which the program can access only the
-     * first bytes. The parameters are those of {@link #partlyUsable}.
+     * Converts a recvfrom(2) or sendto(2) without address to a recvmsg(2) or sendmsg(2), for a buffer of which the
+     * program can access only the first bytes. The parameters are those of {@link #partlyUsable}.
      */
-    long partlyUsableReceive(long[] pieces, int usable, long rest) {
+    long partlyUsableMessage(MessageDirection way, long[] pieces, int usable, long rest) {
         long[] arguments = frame.arguments();
         int flags = (int) arguments[3];
         for (int i = 0; i < MSGHDR_BYTES; i += Long.BYTES) {
@@ -273,7 +279,9 @@ final class NestedCalls {
         arguments[2] = flags;
         int holder = vector(usable, rest);
         frame.setPointer(0, VECTORS);
-        long failed = frame.addReceived(1, pieces, usable, flags);
+        long failed = way == MessageDirection.SENT
+                ? frame.addGathered(1, pieces, usable)
+                : frame.addReceived(1, pieces, usable, flags);
         if (failed == 0) {
             frame.setPointer(holder, 0);
         }
@@ -295,26 +303,6 @@ final class NestedCalls {
             frame.setPointer(0, at);
         }
         return failed;
-    }
-
-    /**
-     * Converts a call whose argument 1 is an array of iovecs, and whose argument 2 is the length of the array. The call
-     * keeps its number, because it has flags (preadv2(2)).
-     */
-    long vector(MessageDirection way) {
-        long[] arguments = frame.arguments();
-        long total = vectors.read(arguments[1], arguments[2]);
-        if (total < 0) {
-            return total;
-        }
-        boolean fits = total <= CountedBuffers.MAX_BYTES;
-        if (!fits && way == MessageDirection.SENT) {
-            return CallMarshal.NEEDS_HOME; // a write with flags may be atomic, so it must not be divided
-        }
-        int length = (int) Math.min(total, CountedBuffers.MAX_BYTES);
-        long[] pieces = vectors.pieces();
-        int usable = way == MessageDirection.SENT ? frame.readable(pieces, length) : frame.writable(pieces, length);
-        return partlyUsable(way, pieces, usable, length - usable);
     }
 
     /**
@@ -373,8 +361,8 @@ final class NestedCalls {
      * (socket(7)).
      */
     long filter() {
-        if (frame.arguments()[4] != FILTER_PROGRAM_BYTES) {
-            return -Errno.EINVAL;
+        if ((int) frame.arguments()[4] != FILTER_PROGRAM_BYTES) {
+            return CallMarshal.NEEDS_HOME;
         }
         long failed = frame.peek(frame.arguments()[3], headers, FILTER_PROGRAM_BYTES);
         if (failed < 0) {

@@ -82,6 +82,7 @@ final class NotificationLoop {
             }
             notifications.close();
             throttle.close();
+            marshal.close();
         }
     }
 

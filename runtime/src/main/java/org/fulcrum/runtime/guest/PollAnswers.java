@@ -2,7 +2,7 @@ package org.fulcrum.runtime.guest;
 
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.NativeMemory;
-import org.fulcrum.runtime.linux.RemoteMemory;
+import org.fulcrum.runtime.linux.ProgramMemory;
 
 /**
  * Writes the results of poll(2) and ppoll(2) into the body's memory. Like the kernel, writes only the reported events
@@ -13,19 +13,12 @@ final class PollAnswers {
     private static final int POLLFD_BYTES = 8;
     private static final int REVENTS = 6;
 
-    private final int bodyPid;
-    private final RemoteMemory memory;
+    private final ProgramMemory memory;
     private final NativeMemory eventsField = new NativeMemory(Short.BYTES);
     private NativeMemory currentArray = new NativeMemory(64L * POLLFD_BYTES);
     private NativeMemory newArray = new NativeMemory(64L * POLLFD_BYTES);
 
-    /**
-     * Creates a writer for one body.
-     *
-     * @param bodyPid pid of the body on this node
-     */
-    PollAnswers(int bodyPid, RemoteMemory memory) {
-        this.bodyPid = bodyPid;
+    PollAnswers(ProgramMemory memory) {
         this.memory = memory;
     }
 
@@ -40,12 +33,12 @@ final class PollAnswers {
             currentArray = currentArray.larger(length, 0);
             newArray = newArray.larger(length, 0);
         }
-        long failed = memory.readTo(bodyPid, array, currentArray.address(), length);
+        long failed = memory.read(array, currentArray.address(), length);
         newArray.copyFrom(0, from, length);
         for (int at = REVENTS; at < length && failed == 0; at += POLLFD_BYTES) {
             if (currentArray.getShort(at) != newArray.getShort(at)) {
                 eventsField.putShort(0, newArray.getShort(at));
-                failed = memory.writeFrom(bodyPid, array + at, eventsField.address(), Short.BYTES);
+                failed = memory.write(array + at, eventsField.address(), Short.BYTES);
             }
         }
         return failed;

@@ -3,13 +3,16 @@ package org.fulcrum.runtime.guest;
 import java.util.Arrays;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.linux.MappingQuery;
 import org.fulcrum.runtime.linux.NativeMemory;
-import org.fulcrum.runtime.linux.RemoteMemory;
+import org.fulcrum.runtime.linux.ProgramMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /**
  * Builds the frames of forwarded calls, one after another ({@link CallLayout}). Copies input from the body's memory,
- * and notes where output belongs. Methods that can fail return 0, or a negative errno for the program.
+ * and notes where output belongs. Methods that can fail return 0, a negative errno for the program, or
+ * {@link CallMarshal#NEEDS_HOME}. Input that cannot be read needs the home node: only the kernel knows how many of its
+ * bytes the call uses.
  */
 final class RequestFrame {
     private static final int PATH_MAX = 4096;
@@ -17,10 +20,8 @@ final class RequestFrame {
     private static final int MSG_TRUNC = 0x20;
     private static final int INITIAL_BYTES = 64 << 10;
 
-    private final int bodyPid;
-    private final RemoteMemory memory = new RemoteMemory();
+    private final ProgramMemory memory;
     private final long[] arguments = new long[6];
-    private final NativeMemory testByte = new NativeMemory(1);
     private NativeMemory frame = new NativeMemory(INITIAL_BYTES);
     private NativeMemory input = new NativeMemory(INITIAL_BYTES);
     private OutBuffers outs = new OutBuffers();
@@ -29,12 +30,17 @@ final class RequestFrame {
     private int payloadBytes;
 
     /**
-     * Creates a builder for the calls of one process.
+     * Creates a builder for calls whose buffers are not tested with {@link #writable}.
      *
      * @param bodyPid pid of the process on this node
      */
     RequestFrame(int bodyPid) {
-        this.bodyPid = bodyPid;
+        this(new MappingQuery(bodyPid));
+    }
+
+    /** Creates a builder for the calls of the process that a query concerns. */
+    RequestFrame(MappingQuery mappings) {
+        memory = new ProgramMemory(mappings);
     }
 
     /** Starts the frame of a call with these six arguments. */
@@ -67,39 +73,17 @@ final class RequestFrame {
 
     /** Reads bytes from the body's memory without adding them to the frame. */
     long peek(long pointer, NativeMemory into, long length) {
-        return length == 0 ? 0 : memory.readTo(bodyPid, pointer, into.address(), length);
+        return length == 0 || memory.read(pointer, into.address(), length) == 0 ? 0 : CallMarshal.NEEDS_HOME;
     }
 
     /** Returns how many bytes of a buffer the body can read before it faults. */
     int readable(long[] pieces, int length) {
-        return BufferReach.count(pieces, length, (address, bytes) -> false, this::isReadable);
+        return BufferReach.count(pieces, length, (address, bytes) -> false, memory::isReadable);
     }
 
     /** Returns how many bytes of a buffer the body can write before it faults. */
     int writable(long[] pieces, int length) {
-        return BufferReach.count(pieces, length, this::isWritablePart, this::isWritable);
-    }
-
-    private boolean isReadable(long address) {
-        return memory.readTo(bodyPid, address, testByte.address(), 1) == 0;
-    }
-
-    /**
-     * Tests the first and the last byte, and whether the pages between them are readable. Pages between them that are
-     * readable but not writable are not noticed. Writing to them could overwrite what another thread has just written.
-     */
-    private boolean isWritablePart(long address, long bytes) {
-        return isWritable(address)
-                && isWritable(address + bytes - 1)
-                && memory.canReadEachPage(bodyPid, address, bytes);
-    }
-
-    /**
-     * Tests whether a byte is writable, by writing its current value. The following call will overwrite the byte
-     * anyway.
-     */
-    private boolean isWritable(long address) {
-        return isReadable(address) && memory.writeFrom(bodyPid, address, testByte.address(), 1) == 0;
+        return BufferReach.count(pieces, length, memory::isWritable, address -> memory.isWritable(address, 1));
     }
 
     /** Adds input bytes from the body's memory, to which argument {@code i} points. */
@@ -122,10 +106,17 @@ final class RequestFrame {
      * @param pieces locations in the body's memory: address, length, address, length, …
      */
     void markAsOutput(int flags, int unit, long[] pieces) {
-        long at = flagsOffset(bufferCount - 1);
-        frame.putShort(at, frame.getShort(at) | CallLayout.OUT | flags);
-        frame.putInt(at + 2, unit);
+        addFlags(CallLayout.OUT | flags);
+        frame.putInt(flagsOffset(bufferCount - 1) + 2, unit);
         outs.addScattered(pieces);
+    }
+
+    /** Sets buffer flags of {@link CallLayout} for the buffer that was added last, if there is one. */
+    void addFlags(int flags) {
+        if (bufferCount > 0) {
+            long at = flagsOffset(bufferCount - 1);
+            frame.putShort(at, frame.getShort(at) | flags);
+        }
     }
 
     /**
@@ -137,7 +128,7 @@ final class RequestFrame {
     void setPointer(int holder, int offset) {
         long at = flagsOffset(bufferCount - 1);
         frame.putShort(at - 2, holder);
-        frame.putShort(at, frame.getShort(at) | CallLayout.POINTED);
+        addFlags(CallLayout.POINTED);
         frame.putInt(at + 10, offset);
     }
 
@@ -162,13 +153,13 @@ final class RequestFrame {
         int length = 0;
         while (length < maxBytes) {
             int piece = (int) Math.min(PAGE - (pointer + length & PAGE - 1), maxBytes - length);
-            if (memory.readTo(bodyPid, pointer + length, input.at(inputBytes + length), piece) < 0) {
+            if (memory.read(pointer + length, input.at(inputBytes + length), piece) < 0) {
                 break;
             }
             length += piece;
         }
         describeInput(i, length);
-        return length == 0 ? -Errno.EFAULT : 0;
+        return length == 0 ? CallMarshal.NEEDS_HOME : 0;
     }
 
     /**
@@ -195,13 +186,25 @@ final class RequestFrame {
         return 0;
     }
 
-    /** Adds a buffer that is both input and output, to which argument {@code i} points. */
+    /**
+     * Adds a buffer that is both input and output, to which argument {@code i} points. Only the bytes that the call
+     * changes will be written back.
+     */
     long addInputOutput(int i, long pointer, int length) {
+        return addChangeable(i, pointer, length, false);
+    }
+
+    /** Like {@link #addInputOutput}, for a timeout. The kernel ignores a failure to write the remaining time. */
+    long addTimeout(int i, long pointer, int length) {
+        return addChangeable(i, pointer, length, true);
+    }
+
+    private long addChangeable(int i, long pointer, int length, boolean optional) {
+        long start = inputBytes;
         long failed = addInput(i, pointer, length);
         if (failed == 0) {
-            long at = flagsOffset(bufferCount - 1);
-            frame.putShort(at, frame.getShort(at) | CallLayout.OUT);
-            outs.add(pointer, length);
+            addFlags(CallLayout.OUT);
+            outs.addChangeable(pointer, input.get(start, length), optional);
         }
         return failed;
     }
@@ -212,7 +215,7 @@ final class RequestFrame {
         int length = 0;
         while (length < PATH_MAX) {
             int piece = (int) Math.min(PAGE - (pointer + length & PAGE - 1), PATH_MAX - length);
-            long failed = memory.readTo(bodyPid, pointer + length, input.at(inputBytes + length), piece);
+            long failed = memory.read(pointer + length, input.at(inputBytes + length), piece);
             if (failed < 0) {
                 return failed;
             }
@@ -236,9 +239,8 @@ final class RequestFrame {
         long done = 0;
         for (int p = 0; p + 1 < pieces.length && done < length; p += 2) {
             long bytes = Math.min(length - done, pieces[p + 1]);
-            long failed = bytes == 0 ? 0 : memory.readTo(bodyPid, pieces[p], input.at(inputBytes + done), bytes);
-            if (failed < 0) {
-                return failed;
+            if (bytes > 0 && memory.read(pieces[p], input.at(inputBytes + done), bytes) < 0) {
+                return CallMarshal.NEEDS_HOME;
             }
             done += bytes;
         }

@@ -9,7 +9,6 @@ import org.fulcrum.runtime.abi.SyscallRule.Kind;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Notifications;
 import org.fulcrum.runtime.linux.RemainingTimeout;
-import org.fulcrum.runtime.linux.RemoteMemory;
 import org.fulcrum.runtime.linux.Signals;
 import org.fulcrum.runtime.platform.CallLayout;
 
@@ -25,12 +24,11 @@ final class Results {
     private final int bodyPid;
     private final Notifications notifications;
     private final PendingCalls pendingCalls;
-    private final RemoteMemory memory = new RemoteMemory();
     private final HostSideEffects hostSideEffects;
     private final EmptyPollCache emptyPolls;
     private final MaskedWaits maskedWaits;
     private final RemainingTimeout remainingTimeout;
-    private final PollAnswers pollAnswers;
+    private final OutputWriter outputWriter;
     private final UsageCalls usageCalls;
     private final FigureAnswers figureAnswers;
     private final GuestTimers timers;
@@ -61,7 +59,7 @@ final class Results {
         figureAnswers = new FigureAnswers(context, bodyUsage, signals);
         hostSideEffects = new HostSideEffects(context, bodyUsage, timers);
         remainingTimeout = new RemainingTimeout(bodyPid);
-        pollAnswers = new PollAnswers(bodyPid, memory);
+        outputWriter = new OutputWriter(bodyPid);
     }
 
     /** Handles the CALL_RESULT frame that a stream has just received. */
@@ -90,9 +88,9 @@ final class Results {
                     call, result, flags, flagsAndCount >>> 32 == 0 ? new byte[0] : firstBuffer(stream));
             return;
         }
-        if ((flags & CallLayout.DEPUTY_FILE) != 0) {
+        if ((flags & CallLayout.SPECIAL_FILE) != 0) {
             String path = new String(firstBuffer(stream), StandardCharsets.ISO_8859_1);
-            commands.runInParallel("read of " + path, home.stream(), () -> figureAnswers.answerRead(call, path));
+            commands.runInParallel("access to " + path, home.stream(), () -> figureAnswers.answer(call, path));
             return;
         }
         long copied = copyOuts(stream, call, (int) (flagsAndCount >>> 32));
@@ -121,14 +119,14 @@ final class Results {
             Signals.sendToThread(bodyPid, call.hostTid(), Signals.SIGXFSZ);
         }
         boolean stopping = context.residency().isFrozen();
-        if (large == null || copied < 0) {
+        if (large == null) {
             answer(
                     call,
                     copied < 0 ? copied : result,
                     stopping && copied >= 0 && (flags & CallLayout.PARTLY_DONE) != 0);
             return;
         }
-        large.handleResult(result, flags);
+        large.handleResult(copied < 0 ? copied : result, flags);
         if (large.complete() || stopping) {
             answer(call, large.result(), stopping && large.interrupted());
         } else {
@@ -206,26 +204,10 @@ final class Results {
         for (int i = 0; i < count; i++) {
             long length = outLength(stream, at);
             at += CallLayout.OUT_HEAD_BYTES;
-            long[] pieces = call.outs().pieces(i);
-            long written = PollAnswers.isPollArray(call.nr(), i)
-                    ? pollAnswers.write(pieces[0], stream.payloadAddress() + at, (int) length)
-                    : writeScattered(pieces, stream.payloadAddress() + at, length);
+            long written = outputWriter.write(call, i, stream.payloadAddress() + at, (int) length);
             failed = written < 0 ? -Errno.EFAULT : failed;
             at += CallLayout.padded(length);
         }
         return failed;
-    }
-
-    private long writeScattered(long[] pieces, long from, long length) {
-        long done = 0;
-        for (int i = 0; i + 1 < pieces.length && done < length; i += 2) {
-            long bytes = Math.min(pieces[i + 1], length - done);
-            long written = bytes == 0 || pieces[i] == 0 ? 0 : memory.writeFrom(bodyPid, pieces[i], from + done, bytes);
-            if (written < 0) {
-                return written;
-            }
-            done += bytes;
-        }
-        return 0;
     }
 }

@@ -1,9 +1,10 @@
 package org.fulcrum.runtime.guest;
 
-import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.guest.NestedCalls.MessageDirection;
+import org.fulcrum.runtime.linux.MappingQuery;
 import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.platform.CallLayout;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransferCalls {
     private static final int MSGHDR_BYTES = 56;
-    private static final int MAX_ADDRESS_BYTES = 4096;
+    private static final int PAGE_BYTES = 4096;
 
-    private final int bodyPid;
+    private final MappingQuery mappings;
     private final RequestFrame frame;
     private final Vectors vectors;
     private final NestedCalls nestedCalls;
@@ -23,14 +24,13 @@ final class TransferCalls {
     private long requestedBytes;
     private long[] pieces = {};
 
-    /**
-     * Creates a converter for the calls of one process.
-     *
-     * @param bodyPid pid of the process on this node
-     */
     TransferCalls(
-            int bodyPid, RequestFrame frame, Vectors vectors, NestedCalls nestedCalls, CountedBuffers countedBuffers) {
-        this.bodyPid = bodyPid;
+            MappingQuery mappings,
+            RequestFrame frame,
+            Vectors vectors,
+            NestedCalls nestedCalls,
+            CountedBuffers countedBuffers) {
+        this.mappings = mappings;
         this.frame = frame;
         this.vectors = vectors;
         this.nestedCalls = nestedCalls;
@@ -55,7 +55,19 @@ final class TransferCalls {
             return null;
         }
         return new LargeTransfer(
-                homeTid, nr, frame.arguments().clone(), pieces, requestedBytes, new RequestFrame(bodyPid));
+                homeTid, nr, frame.arguments().clone(), pieces, requestedBytes, new RequestFrame(mappings));
+    }
+
+    /**
+     * Completes the conversion of a call that may be the first part of a larger transfer. Returns {@code nr}, or
+     * {@link CallMarshal#NEEDS_HOME} if the transfer must not be divided.
+     */
+    long finish(int nr) {
+        if (requestedBytes <= CountedBuffers.MAX_BYTES || !LargeTransfer.isDivisible(nr)) {
+            return nr;
+        }
+        frame.addFlags(CallLayout.SHORTENED | (requestedBytes % PAGE_BYTES == 0 ? 0 : CallLayout.ODD_LENGTH));
+        return LargeTransfer.equalsItsParts(nr, frame.arguments(), requestedBytes) ? nr : CallMarshal.NEEDS_HOME;
     }
 
     /** Converts a call with the arguments descriptor, buffer, length. */
@@ -75,7 +87,37 @@ final class TransferCalls {
             return total;
         }
         arguments[2] = setPieces(total);
-        return transfer(nr);
+        if (total == 0) {
+            // An empty vector does not reach the file. A plain write of 0 bytes would send an empty datagram.
+            return CallMarshal.nested(vectorNr(nr), countedBuffers.addUnusable(1));
+        }
+        arguments[1] = Vectors.firstAddress(pieces);
+        long homeNr = transfer(nr);
+        markIfJoined(LargeTransfer.isWrite(nr));
+        return homeNr;
+    }
+
+    /**
+     * Converts a preadv2(2) or pwritev2(2) with flags. The call keeps its number, and is never divided: a write with
+     * flags may be atomic.
+     */
+    long fromVectorWithFlags(int nr) {
+        long total = vectors.read(frame.arguments()[1], frame.arguments()[2]);
+        if (total < 0 || setPieces(total) < total) {
+            return CallMarshal.NEEDS_HOME;
+        }
+        boolean writes = nr == Nr.PWRITEV2;
+        int usable = writes ? frame.readable(pieces, (int) total) : frame.writable(pieces, (int) total);
+        long failed = nestedCalls.partlyUsable(
+                writes ? MessageDirection.SENT : MessageDirection.RECEIVED, pieces, usable, total - usable);
+        markIfJoined(writes);
+        return CallMarshal.nested(nr, failed);
+    }
+
+    private void markIfJoined(boolean writes) {
+        if (writes && vectors.hasSeveralParts()) {
+            frame.addFlags(CallLayout.JOINED);
+        }
     }
 
     /**
@@ -91,7 +133,7 @@ final class TransferCalls {
         }
         int usable = writes ? frame.readable(pieces, length) : frame.writable(pieces, length);
         if (usable == length) {
-            return writes ? -Errno.EFAULT : CallMarshal.nested(nr, frame.addScattered(1, pieces, length));
+            return writes ? CallMarshal.NEEDS_HOME : CallMarshal.nested(nr, frame.addScattered(1, pieces, length));
         }
         if (usable == 0) {
             frame.arguments()[2] = requestedBytes; // no bytes travel, so one call covers the whole length
@@ -128,15 +170,41 @@ final class TransferCalls {
             return arguments[4] != 0
                     ? CallMarshal.NEEDS_HOME
                     : CallMarshal.nested(
-                            Nr.RECVMSG, nestedCalls.partlyUsableReceive(pieces, usable, requestedBytes - usable));
+                            Nr.RECVMSG,
+                            nestedCalls.partlyUsableMessage(
+                                    MessageDirection.RECEIVED, pieces, usable, requestedBytes - usable));
         }
         long failed = usable < length
                 ? countedBuffers.addUnusable(1)
                 : frame.addReceived(1, pieces, length, (int) arguments[3]);
         if (failed == 0 && arguments[4] != 0) {
-            failed = countedBuffers.addAddress(4, arguments[4], 5, new boolean[arguments.length]);
+            failed = countedBuffers.addAddress(Nr.RECVFROM, 4, arguments[4], 5, new boolean[arguments.length]);
         }
         return CallMarshal.nested(Nr.RECVFROM, failed);
+    }
+
+    /** Converts a call with the arguments descriptor, buffer, length, flags, address, address length. */
+    long send() {
+        long[] arguments = frame.arguments();
+        long bytes = countedBuffers.limitBytes(Nr.SENDTO, 2, 1, arguments[1], false);
+        if (bytes < 0) {
+            return bytes;
+        }
+        if (frame.addGathered(1, pieces, (int) bytes) < 0) {
+            if (arguments[4] != 0 || bytes < requestedBytes) {
+                return CallMarshal.NEEDS_HOME;
+            }
+            int usable = frame.readable(pieces, (int) bytes);
+            return CallMarshal.nested(
+                    Nr.SENDMSG, nestedCalls.partlyUsableMessage(MessageDirection.SENT, pieces, usable, bytes - usable));
+        }
+        if (arguments[4] == 0) {
+            return Nr.SENDTO;
+        }
+        int nameLength = (int) arguments[5];
+        return nameLength < 0 || nameLength > NestedCalls.MAX_NAME_BYTES
+                ? CallMarshal.NEEDS_HOME
+                : CallMarshal.nested(Nr.SENDTO, frame.addInput(4, arguments[4], nameLength));
     }
 
     /** Stores the locations that the vectors name. Returns how many of the {@code total} bytes this call carries. */
@@ -155,8 +223,8 @@ final class TransferCalls {
         if (failed < 0) {
             return failed;
         }
-        boolean control = header.getLong(32) != 0 && header.getLong(40) != 0;
-        if (control) {
+        boolean control = header.getLong(40) != 0;
+        if (control || NestedCalls.isInvalid(MessageDirection.SENT, header, 0)) {
             return CallMarshal.nested(Nr.SENDMSG, nestedCalls.message(MessageDirection.SENT));
         }
         long total = vectors.read(header.getLong(16), header.getLong(24));
@@ -168,8 +236,8 @@ final class TransferCalls {
         }
         failed = frame.addGathered(1, vectors.pieces(), (int) total);
         useSendtoArguments(total);
-        int nameLength = header.getInt(8);
-        if (failed == 0 && header.getLong(0) != 0 && nameLength > 0 && nameLength <= MAX_ADDRESS_BYTES) {
+        int nameLength = Math.min(header.getInt(8), NestedCalls.MAX_NAME_BYTES); // the kernel ignores the rest
+        if (failed == 0 && header.getLong(0) != 0 && nameLength > 0) {
             frame.arguments()[5] = nameLength;
             failed = frame.addInput(4, header.getLong(0), nameLength);
         }

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.guest;
 
-import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.linux.NativeMemory;
 
 /** Reads arrays of struct iovec (readv(2)) from a body's memory. */
@@ -16,10 +15,13 @@ final class Vectors {
         this.frame = frame;
     }
 
-    /** Reads an array. Returns the total number of bytes that the array describes, or a negative errno. */
+    /**
+     * Reads an array. Returns the total number of bytes that the array describes. For an invalid array, returns
+     * {@link CallMarshal#NEEDS_HOME}: the result depends on the call, the file and the version of the kernel.
+     */
     long read(long address, long count) {
         if (count < 0 || count > MAX_VECTORS) {
-            return -Errno.EINVAL;
+            return CallMarshal.NEEDS_HOME;
         }
         long failed = frame.peek(address, raw, count * VECTOR_BYTES);
         if (failed < 0) {
@@ -32,15 +34,30 @@ final class Vectors {
             if ((i & 1) == 1) {
                 total += pieces[i];
                 if (pieces[i] < 0 || total < 0) {
-                    return -Errno.EINVAL;
+                    return CallMarshal.NEEDS_HOME;
                 }
                 boolean beyondEnd = pieces[i - 1] < 0 || pieces[i] > CountedBuffers.USER_SPACE_END - pieces[i - 1];
                 if (beyondEnd && pieces[i] > 0) {
-                    return -Errno.EFAULT;
+                    return CallMarshal.NEEDS_HOME;
                 }
             }
         }
         return total;
+    }
+
+    /** Returns whether more than one part of the array that was read last contains bytes. */
+    boolean hasSeveralParts() {
+        int parts = 0;
+        for (int i = 1; i < pieces.length; i += 2) {
+            parts += pieces[i] > 0 ? 1 : 0;
+        }
+        return parts > 1;
+    }
+
+    /** Returns the address of the first byte in an array: address, length, address, length, … */
+    static long firstAddress(long[] pieces) {
+        long[] rest = pieces.length > 0 && pieces[1] > 0 ? pieces : RequestFrame.withoutFirst(pieces, 0);
+        return rest.length == 0 ? 0 : rest[0];
     }
 
     /** Returns the array that was read last: address, length, address, length, … */

@@ -31,6 +31,7 @@ final class BorrowedCalls implements AutoCloseable {
     private final ResultWriter results;
     private final LargeReads largeReads;
     private final FigureReads figureReads;
+    private final SpecialFiles specialFiles;
     private boolean mayWrite;
     private final NativeMemory vector = new NativeMemory(16);
 
@@ -46,6 +47,7 @@ final class BorrowedCalls implements AutoCloseable {
         mayWrite = fileSizeLimit == RLIMIT_FSIZE_UNLIMITED;
         largeReads = new LargeReads(results);
         figureReads = new FigureReads(descriptors, results);
+        specialFiles = new SpecialFiles(descriptors, results);
     }
 
     /** Leaves all further writes to the deputy. */
@@ -78,6 +80,9 @@ final class BorrowedCalls implements AutoCloseable {
      * @return {@link #ANSWERED}, or the number of bytes already written; the mirror must then do the rest of the call
      */
     long execute(CallRequest call) throws IOException {
+        if (specialFiles.answer(call)) {
+            return ANSWERED;
+        }
         return switch (call.nr()) {
             case Nr.READ, Nr.PREAD64 -> read(call) ? ANSWERED : 0;
             case Nr.WRITE, Nr.PWRITE64 -> mayWrite ? write(call) : 0;
@@ -100,10 +105,6 @@ final class BorrowedCalls implements AutoCloseable {
         DescriptorCopy b = descriptors.get((int) call.argument(0));
         if (b == null || b.type() == BorrowedDescriptors.Type.OTHER || call.bufferCount() != 1) {
             return false;
-        }
-        if (!b.procPath().isEmpty()) {
-            figureReads.answerWithPath(call, b);
-            return true;
         }
         int length = call.length(0);
         results.begin(call, position(b, call));

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.ChildProcesses;
 import org.fulcrum.runtime.linux.Descriptors;
@@ -58,9 +59,10 @@ final class BorrowedDescriptors implements AutoCloseable {
     /**
      * A copy of a descriptor. The fields are the number of the copy in this runtime, the type of the file, and a path.
      * The path is empty, unless the file is in /proc and shows the deputy. The runtime may write only if a write by
-     * root has the same effect as a write by the program.
+     * root has the same effect as a write by the program. Files like an eventfd or those in /proc/sys take one value
+     * per write, and the kernel makes one write for each part of a vector.
      */
-    record DescriptorCopy(int fd, Type type, String procPath, boolean runtimeMayWrite) {}
+    record DescriptorCopy(int fd, Type type, String procPath, boolean runtimeMayWrite, boolean takesOneValuePerWrite) {}
 
     private final int pidfd;
     private final Mirrors mirrors;
@@ -99,19 +101,41 @@ final class BorrowedDescriptors implements AutoCloseable {
         return borrowed;
     }
 
+    /**
+     * Applies a test to a copy of descriptor {@code fd}, even if no further copy can be stored. Returns false if this
+     * descriptor does not exist.
+     */
+    boolean test(int fd, IntPredicate test) {
+        DescriptorCopy stored = get(fd);
+        if (stored != null) {
+            return test.test(stored.fd());
+        }
+        int copy = mirrors.copyDescriptor(pidfd, fd);
+        if (copy < 0) {
+            return false;
+        }
+        try {
+            return test.test(copy);
+        } finally {
+            Descriptors.close(copy);
+            ChildProcesses.awaitDescriptorsClosed();
+        }
+    }
+
     private DescriptorCopy examine(int copy) {
         Type type = type(copy);
         if (type != Type.REGULAR_FILE) {
+            boolean anonymous = (stat.getInt(STAT_MODE) & FILE_TYPE_MASK) == 0;
             return new DescriptorCopy(
-                    copy, type, "", type == Type.PIPE || type == Type.SOCKET && isInternetSocket(copy));
+                    copy, type, "", type == Type.PIPE || type == Type.SOCKET && isInternetSocket(copy), anonymous);
         }
         boolean empty = stat.getLong(STAT_SIZE) == 0; // like all files in /proc
         boolean grantsRights = (stat.getInt(STAT_MODE) & SETUID_SETGID) != 0; // a user's write clears these bits
         if (stat.getLong(STAT_BLOCKS) == 0 && isKernelFile(copy)) {
             String path = empty ? procPath(copy) : "";
-            return new DescriptorCopy(copy, path.isEmpty() ? Type.OTHER : type, path, false);
+            return new DescriptorCopy(copy, path.isEmpty() ? Type.OTHER : type, path, false, true);
         }
-        return new DescriptorCopy(copy, type, "", !grantsRights);
+        return new DescriptorCopy(copy, type, "", !grantsRights, false);
     }
 
     private boolean isKernelFile(int fd) {

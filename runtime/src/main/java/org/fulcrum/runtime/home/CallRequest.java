@@ -2,11 +2,15 @@ package org.fulcrum.runtime.home;
 
 import java.io.EOFException;
 import java.io.IOException;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /** A forwarded call that arrived from the host. Its bytes are valid only until the stream receives the next frame. */
 final class CallRequest {
+    /** Size of a page, in bytes. */
+    static final int PAGE_BYTES = 4096;
+
     private final FrameStream stream;
     private final long sequence;
     private final int tid;
@@ -106,7 +110,7 @@ final class CallRequest {
         return nr;
     }
 
-    /** Returns one of the arguments 0 to 5. An argument that points to a buffer has no meaning on this node. */
+    /** Returns one of the arguments 0 to 5. An argument that points to a buffer is an address in the body. */
     long argument(int index) {
         return arguments[index];
     }
@@ -144,6 +148,36 @@ final class CallRequest {
     /** Returns whether a buffer is output, so that the result contains its bytes. */
     boolean isOutput(int buffer) {
         return (flags[buffer] & CallLayout.OUT) != 0;
+    }
+
+    /** Returns whether any buffer has a buffer flag of {@link CallLayout}. */
+    boolean hasBufferWith(int flag) {
+        for (int bufferFlags : flags) {
+            if ((bufferFlags & flag) != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns where a buffer must begin within a page, or -1 if any position will do. Files with O_DIRECT check the
+     * alignment of the bytes that they transfer, so these bytes get the same position as in the program.
+     */
+    int offsetInPage(int buffer) {
+        return switch (nr) {
+            case Nr.READ,
+                    Nr.PREAD64,
+                    Nr.WRITE,
+                    Nr.PWRITE64,
+                    Nr.READV,
+                    Nr.WRITEV,
+                    Nr.PREADV,
+                    Nr.PWRITEV,
+                    Nr.PREADV2,
+                    Nr.PWRITEV2 -> buffer == bufferCount - 1 ? (int) (arguments[1] & PAGE_BYTES - 1) : -1;
+            default -> -1;
+        };
     }
 
     /** Returns the size of a buffer in bytes. */

@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.home;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
@@ -11,9 +10,9 @@ import org.fulcrum.runtime.platform.CallLayout;
 
 /**
  * Reads files in /proc that show the deputy instead of the program. The first answer to the host contains only the path
- * of the file. The host then repeats the read, and sends the contents of the body's own file. The file position is
- * stored only in the deputy's descriptor. So the program can continue to read after it has returned home. Not
- * thread-safe.
+ * of the file ({@link SpecialFiles}). The host then repeats the read, and sends the contents of the body's own file.
+ * The file position is stored only in the deputy's descriptor. So the program can continue to read after it has
+ * returned home. Not thread-safe.
  */
 final class FigureReads {
     private static final int SEEK_SET = 0;
@@ -25,13 +24,6 @@ final class FigureReads {
     FigureReads(BorrowedDescriptors descriptors, ResultWriter results) {
         this.descriptors = descriptors;
         this.results = results;
-    }
-
-    /** Answers a read with the path of its file. */
-    void answerWithPath(CallRequest call, DescriptorCopy file) throws IOException {
-        results.begin(call);
-        addOutput(file.procPath().getBytes(StandardCharsets.ISO_8859_1));
-        results.send(call.sequence(), 0, CallLayout.DEPUTY_FILE);
     }
 
     /** Completes a read with the file contents that the host has sent ({@link CallLayout#READ_PROC_FILE}). */

@@ -167,6 +167,9 @@ final class MirrorCalls {
         long base = mirrors.dataAddress(mirror);
         long at = 0;
         for (int i = 0; i < call.bufferCount(); i++) {
+            if (call.offsetInPage(i) >= 0) {
+                at += call.offsetInPage(i) - (base + at) & CallRequest.PAGE_BYTES - 1;
+            }
             addresses[i] = base + at;
             if (!call.isPointedFromBuffer(i)) {
                 arguments[call.argumentOf(i)] = addresses[i];
@@ -247,10 +250,13 @@ final class MirrorCalls {
         if (mayReadMore(p, result)) {
             flags |= CallLayout.FILLS_BUFFERS | (result < p.call.length(0) ? CallLayout.PARTLY_DONE : 0);
         }
-        if (result == -Errno.EPIPE && raisesSigpipe(p)) {
+        boolean partial = result > 0 || p.call.hasBufferWith(CallLayout.CONTINUED);
+        if (partial
+                ? PartialWrites.brokePipe(mirrors.pid(), p.call, result)
+                : result == -Errno.EPIPE && raisesSigpipe(p)) {
             flags |= CallLayout.BROKEN_PIPE;
         }
-        if (result == -Errno.EFBIG && isSignalPending(p.mirror, Signals.SIGXFSZ)) {
+        if (result == -Errno.EFBIG && !partial && isSignalPending(p.mirror, Signals.SIGXFSZ)) {
             flags |= CallLayout.FILE_TOO_LARGE;
         }
         long timeout = (flags & CallLayout.CANCELLED) == 0

@@ -5,12 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Classifies files by how reads from them behave. */
+/** Classifies files by how reads and writes behave. */
 public final class FileKinds {
     private static final int TYPE_MASK = 0170000;
     private static final int REGULAR = 0100000;
     private static final int BLOCK_DEVICE = 0060000;
     private static final int CHARACTER_DEVICE = 0020000;
+    private static final int PIPE = 0010000;
     private static final int MEMORY_DEVICES = 1; // major number, Documentation/admin-guide/devices.txt
 
     /** Mode and device number of a file (stat(2), st_mode and st_rdev); both are 0 if the file is gone. */
@@ -40,6 +41,11 @@ public final class FileKinds {
     public static boolean fillsBuffers(Path file) {
         Kind kind = Kind.of(file);
         return kind.mode() == REGULAR || kind.mode() == BLOCK_DEVICE || kind.isMemoryDevice();
+    }
+
+    /** Returns true for a pipe, with or without a name. */
+    public static boolean isPipe(Path file) {
+        return Kind.of(file).mode() == PIPE;
     }
 
     /** Returns true for /dev/zero, /dev/urandom and similar devices, whose bytes the kernel generates. */

@@ -47,10 +47,10 @@ public final class RemoteMemory {
         return copy(Nr.PROCESS_VM_WRITEV, pid, address, from, length);
     }
 
-    /** Returns whether another process has a readable first byte in each page that begins within a range. */
-    public boolean canReadEachPage(int pid, long address, long length) {
+    /** Returns whether another process can read one byte in each page of a range. */
+    boolean canReadEachPage(int pid, long address, long length) {
         long end = address + length;
-        long page = (address / PAGE + 1) * PAGE;
+        long page = address & -PAGE;
         while (page < end) {
             long pages = Math.min((end - page + PAGE - 1) / PAGE, MAX_PARTS);
             NativeMemory parts = buffer((int) pages * (PART_BYTES + 1));

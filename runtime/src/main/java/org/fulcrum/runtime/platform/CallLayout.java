@@ -96,6 +96,18 @@ public final class CallLayout {
      */
     public static final int SIZED_BY_WORD = 16;
 
+    /** Buffer flag: the program's buffer is longer, but does not fit into one call. */
+    public static final int SHORTENED = 32;
+
+    /** Buffer flag: the program writes the bytes from several parts of a vector. */
+    public static final int JOINED = 64;
+
+    /** Buffer flag: earlier calls have transferred the first bytes of the program's buffer. */
+    public static final int CONTINUED = 128;
+
+    /** Buffer flag, only with {@link #SHORTENED}: the length of the program's buffer is not a multiple of 4096. */
+    public static final int ODD_LENGTH = 256;
+
     /** Result flag: the host has cancelled the call, and the call had no effect. */
     public static final int CANCELLED = 1;
 
@@ -121,10 +133,11 @@ public final class CallLayout {
     public static final int SOCKET_TIMEOUT = 64;
 
     /**
-     * Result flag: nothing was read, because the file describes the deputy instead of the program
-     * ({@link ProcSelfFiles}). The only OUT buffer contains the path of the file.
+     * Result flag: nothing was transferred, because the forwarded call would have a wrong effect on this file. If the
+     * file describes the deputy ({@link ProcSelfFiles}), the only OUT buffer contains its path. Otherwise the buffer
+     * contains a description of the file.
      */
-    public static final int DEPUTY_FILE = 128;
+    public static final int SPECIAL_FILE = 128;
 
     /** Result flag: the deputy has mapped a file. The only OUT buffer contains the identity of the file. */
     public static final int MAPPED_FILE = 256;

@@ -27,7 +27,7 @@ class SyscallTableTest {
                 switch (a.shape()) {
                     case IN_COUNTED, OUT_COUNTED, OUT_WHOLE, BOTH_COUNTED, BITS, ADDRESS, SCATTER, GATHER ->
                         assertTrue(a.count() < 6 && a.unit() >= 1, rule.name());
-                    case IN, OUT, BOTH -> assertTrue(a.count() > 0 && a.count() <= 1 << 16, rule.name());
+                    case IN, OUT, BOTH, TIMEOUT -> assertTrue(a.count() > 0 && a.count() <= 1 << 16, rule.name());
                     case IN_READABLE -> assertTrue(a.count() > 0 && a.count() <= 1 << 16, rule.name());
                     case SELF_SIZED -> assertTrue(a.count() >= 0, rule.name());
                     case VALUE, STRING, SIGNAL_EVENT, MESSAGE_IN, MESSAGE_OUT, MASK, MASK_INSIDE -> {}

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.Arrays;
-import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.platform.Vma;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +23,11 @@ class CallMarshalTest {
 
     private final NativeMemory memory = new NativeMemory(LARGE_BYTES);
     private final CallMarshal marshal = new CallMarshal(PID, PID);
+
+    @AfterEach
+    void close() {
+        marshal.close();
+    }
 
     private long build(int nr, long... arguments) {
         long[] allArguments = Arrays.copyOf(arguments, 6);
@@ -37,7 +42,10 @@ class CallMarshalTest {
         Nr.WRITE + ", " + 0x7fff_ffff_f000L,
         Nr.READ + ", -1",
         Nr.SENDTO + ", -1",
-        Nr.EPOLL_WAIT + ", -1"
+        Nr.EPOLL_WAIT + ", -1",
+        Nr.EPOLL_WAIT + ", " + Integer.MAX_VALUE,
+        Nr.GETDENTS64 + ", " + 0x8000_0000L,
+        Nr.WRITEV + ", 1025"
     })
     void callWithImpossibleBufferLengthNeedsHome(int nr, long length) {
         assertEquals(CallMarshal.NEEDS_HOME, build(nr, 1, memory.address(), length));
@@ -76,9 +84,24 @@ class CallMarshalTest {
     }
 
     @Test
-    void vectorLargerThanAddressSpaceReturnsEfault() {
+    void vectorLargerThanAddressSpaceNeedsHome() {
         memory.putLong(0, memory.address());
         memory.putLong(8, 1L << 60);
-        assertEquals(-Errno.EFAULT, build(Nr.WRITEV, 1, memory.address(), 1));
+        assertEquals(CallMarshal.NEEDS_HOME, build(Nr.WRITEV, 1, memory.address(), 1));
+    }
+
+    @Test
+    void largeTransferWhoseOffsetOverflowsNeedsHome() {
+        long offset = Long.MAX_VALUE - LARGE_BYTES;
+        assertTrue(build(Nr.PWRITE64, 1, memory.address(), LARGE_BYTES, offset) > 0);
+        assertEquals(CallMarshal.NEEDS_HOME, build(Nr.PWRITE64, 1, memory.address(), LARGE_BYTES, offset + 1));
+    }
+
+    /** The header has a length for its control block, but no address. */
+    @Test
+    void messageWithMissingControlBlockNeedsHome() {
+        assertTrue(build(Nr.SENDMSG, 1, memory.address()) > 0);
+        memory.putLong(40, 16);
+        assertEquals(CallMarshal.NEEDS_HOME, build(Nr.SENDMSG, 1, memory.address()));
     }
 }

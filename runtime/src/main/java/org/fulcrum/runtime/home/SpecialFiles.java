@@ -1,0 +1,106 @@
+package org.fulcrum.runtime.home;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
+import org.fulcrum.runtime.linux.Kernel;
+import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.platform.CallLayout;
+
+/**
+ * Finds transfers that would have a wrong effect if the home node executed them in their forwarded form. This depends
+ * on the file, which the host does not know. Such a call is answered with a description of the file
+ * ({@link CallLayout#SPECIAL_FILE}). Not thread-safe.
+ */
+final class SpecialFiles {
+    private static final int F_GETFL = 3;
+    private static final int O_DIRECT = 0x4000;
+    private static final int SOL_SOCKET = 1;
+    private static final int SO_TYPE = 3;
+    private static final int SO_DOMAIN = 39;
+    private static final int SOCK_STREAM = 1;
+    private static final int SOCK_DGRAM = 2;
+    private static final Set<Integer> INTERNET_DOMAINS = Set.of(2, 10);
+
+    private final BorrowedDescriptors descriptors;
+    private final ResultWriter results;
+    private final NativeMemory option = new NativeMemory(2 * Integer.BYTES);
+
+    SpecialFiles(BorrowedDescriptors descriptors, ResultWriter results) {
+        this.descriptors = descriptors;
+        this.results = results;
+    }
+
+    /** Answers a call if its file is special. Returns false if the call must be executed. */
+    boolean answer(CallRequest call) throws IOException {
+        String file = switch (call.nr()) {
+            case Nr.READ, Nr.PREAD64, Nr.READV, Nr.PREADV, Nr.PREADV2 -> describe(call, false);
+            case Nr.WRITE, Nr.PWRITE64, Nr.WRITEV, Nr.PWRITEV, Nr.PWRITEV2 -> describe(call, true);
+            case Nr.RECVFROM, Nr.RECVMSG, Nr.RECVMMSG -> messageSocket(call, false);
+            case Nr.SENDTO -> messageSocket(call, true);
+            case Nr.SENDFILE -> deputyPath((int) call.argument(1));
+            case Nr.SPLICE -> deputyPath((int) call.argument(0));
+            default -> "";
+        };
+        if (file.isEmpty()) {
+            return false;
+        }
+        byte[] bytes = file.getBytes(StandardCharsets.ISO_8859_1);
+        NativeMemory text = new NativeMemory(bytes.length);
+        text.put(0, bytes, 0, bytes.length);
+        results.begin(call);
+        results.addOut(text, bytes.length);
+        results.send(call.sequence(), 0, CallLayout.SPECIAL_FILE);
+        return true;
+    }
+
+    /** Describes the file of a read or write. Returns an empty string if the file is not special. */
+    private String describe(CallRequest call, boolean writes) {
+        DescriptorCopy copy = descriptors.get((int) call.argument(0));
+        if (copy != null && !copy.procPath().isEmpty()) {
+            return copy.procPath();
+        }
+        if (copy != null && copy.takesOneValuePerWrite() && call.hasBufferWith(CallLayout.JOINED)) {
+            return "a file that takes each part of a vector separately";
+        }
+        if (call.hasBufferWith(CallLayout.ODD_LENGTH)
+                && descriptors.test((int) call.argument(0), SpecialFiles::isDirect)) {
+            return "a file with O_DIRECT"; // the file would accept the first parts, even if it rejects the whole length
+        }
+        return messageSocket(call, writes);
+    }
+
+    private static boolean isDirect(int fd) {
+        return (Kernel.call(Nr.FCNTL, fd, F_GETFL) & O_DIRECT) != 0;
+    }
+
+    private String deputyPath(int fd) {
+        DescriptorCopy copy = descriptors.get(fd);
+        return copy == null ? "" : copy.procPath();
+    }
+
+    /** Describes a socket whose message may not fit into the call. Returns an empty string for all other files. */
+    private String messageSocket(CallRequest call, boolean sends) {
+        boolean mayCut = call.hasBufferWith(CallLayout.SHORTENED)
+                && descriptors.test((int) call.argument(0), fd -> mayCutMessage(fd, sends));
+        return mayCut ? "a socket with large messages" : "";
+    }
+
+    private boolean mayCutMessage(int fd, boolean sends) {
+        int type = option(fd, SO_TYPE);
+        if (type < 0 || type == SOCK_STREAM) {
+            return false;
+        }
+        // A received datagram of UDP is always smaller than a call.
+        return sends || type != SOCK_DGRAM || !INTERNET_DOMAINS.contains(option(fd, SO_DOMAIN));
+    }
+
+    /** Returns an option of a socket, or -1 if the file is not a socket. */
+    private int option(int fd, int name) {
+        option.putInt(Integer.BYTES, Integer.BYTES);
+        long failed = Kernel.call(Nr.GETSOCKOPT, fd, SOL_SOCKET, name, option.address(), option.at(Integer.BYTES), 0);
+        return failed < 0 ? -1 : option.getInt(0);
+    }
+}
