@@ -259,7 +259,7 @@ public final class HomeProcess implements AutoCloseable {
     public Deputy park(ProcessImage image) {
         Map<Integer, Long> signalMasks = descriptors().signalMasks();
         Deputy deputy = tracer.call(() -> DeputyParking.park(process, image, signalMasks));
-        tracer.run(room::restoreLimits);
+        room.restoreLimits();
         tracer.close();
         return deputy;
     }
@@ -395,6 +395,7 @@ public final class HomeProcess implements AutoCloseable {
 
     @Override
     public void close() {
+        room.restoreLimits();
         tracer.close();
     }
 }

@@ -11,7 +11,7 @@ import org.fulcrum.runtime.platform.Vma;
 
 /**
  * Makes room for a homecoming in a process that is near its limits. The process needs the program's memory and the
- * scratch region at the same time, and a few descriptors. Confined to the tracer thread.
+ * scratch region at the same time, and a few descriptors. Not thread-safe.
  */
 final class HomecomingRoom {
     /** Memory for the small mappings that a homecoming adds, in bytes. */

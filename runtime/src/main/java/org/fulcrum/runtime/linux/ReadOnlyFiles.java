@@ -12,9 +12,9 @@ import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 
 /**
- * Maps files again that a program has mapped shared and only reads. If a host lacks such a file, the body has the
- * file's bytes as plain memory. At home the program must see the file again, with the changes that others write to it.
- * Confined to the tracer thread.
+ * Maps files again that a program has mapped shared and only reads. If a host lacks such a file and makes no copy
+ * ({@link FileCopies}), the body has the file's bytes as plain memory. At home the program must see the file again,
+ * with the changes that others write to it. Confined to the tracer thread.
  */
 final class ReadOnlyFiles {
     private static final int CHUNK_BYTES = 256 << 10;
