@@ -89,6 +89,23 @@ class HomecomingLimitsTest {
                 """);
     }
 
+    @Test
+    void programWithFullQueueComesHomeWithAllItsSignals() throws Exception {
+        SelfMovingScript.run(lab, """
+                signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGRTMIN])
+                move("n2")
+                for value in range(20):
+                    assert libc.sigqueue(os.getpid(), signal.SIGRTMIN, value) == 0
+                while signal.SIGRTMIN not in signal.sigpending():
+                    pass
+                limit = (5, resource.getrlimit(resource.RLIMIT_SIGPENDING)[1])
+                resource.setrlimit(resource.RLIMIT_SIGPENDING, limit)
+                assert fork_and_wait() == 0
+                assert resource.getrlimit(resource.RLIMIT_SIGPENDING) == limit
+                assert len(list(iter(lambda: signal.sigtimedwait([signal.SIGRTMIN], 0), None))) == 20
+                """);
+    }
+
     /** If the host's runtime may not raise limits, the program must come home for the call. */
     @Test
     void rootLocksMoreMemoryThanItsLimit() throws Exception {

@@ -1,7 +1,7 @@
 /*
  * Checks that the settings of a program are the same on all nodes: the scheduling of its threads, memory barriers, its
  * memory size in /proc/self, sealed memory, and disabled huge pages. Also checks that no wait ends too early. Repeats
- * the checks until its input ends, and then prints the number of errors.
+ * the checks for 3 s and until its input ends, and then prints the number of errors.
  */
 #define _GNU_SOURCE
 #include <linux/membarrier.h>
@@ -24,6 +24,7 @@
 #define SLACK 70000
 #define MEGABYTES 8
 #define WAIT_MILLISECONDS 150
+#define MIN_ROUNDS 60
 #define NR_MSEAL 462 /* since Linux 6.10 */
 
 static atomic_int ended;
@@ -99,7 +100,7 @@ static int *seal(size_t bytes, int *is_sealed)
 int main(void)
 {
 	const size_t bytes = 16 << 12;
-	int is_sealed, unsealed = 0, *sealed = seal(bytes, &is_sealed);
+	int is_sealed, rounds = 0, unsealed = 0, *sealed = seal(bytes, &is_sealed);
 	struct pollfd input = {0, POLLIN, 0};
 	pthread_t threads[THREADS];
 	char *buffer = malloc(MEGABYTES << 20);
@@ -117,7 +118,8 @@ int main(void)
 		memory += prctl(PR_GET_THP_DISABLE, 0, 0, 0, 0) != 1;
 		unsealed += sealed[0] != 1 || sealed[bytes / sizeof(int) - 1] != 2;
 		unsealed += is_sealed && mprotect(sealed, bytes, PROT_READ | PROT_WRITE) == 0;
-	} while (poll(&input, 1, 50) == 0 || read(0, &byte, 1) == 1);
+		usleep(50000);
+	} while (++rounds < MIN_ROUNDS || poll(&input, 1, 0) == 0 || read(0, &byte, 1) == 1);
 	ended = 1;
 	for (int i = 0; i < THREADS; i++)
 		pthread_join(threads[i], NULL);

@@ -96,7 +96,7 @@ final class SignalDelivery {
         int signal = SignalInfo.signal(info);
         long bit = Signals.bit(signal);
         List<Integer> receivers = possibleReceivers(bit);
-        boolean ignored = isIgnored(signal, bit);
+        boolean ignored = (Signals.ignoredBy(body.localPid()) & bit) != 0;
         if (ignored && !receivers.isEmpty()) {
             return; // the kernel would also have discarded the signal
         }
@@ -247,13 +247,6 @@ final class SignalDelivery {
         PendingCall call = pendingCalls.ofThread(hostTid);
         Long mask = call == null ? null : call.mask();
         return mask == null ? ProcFs.statusMask(hostTid, "SigBlk") : mask;
-    }
-
-    private boolean isIgnored(int signal, long bit) {
-        if ((ProcFs.statusMask(body.localPid(), "SigIgn") & bit) != 0) {
-            return true;
-        }
-        return Signals.ignoredByDefault(signal) && (ProcFs.statusMask(body.localPid(), "SigCgt") & bit) == 0;
     }
 
     private void interruptCall(int hostTid) {

@@ -112,11 +112,24 @@ public final class Capture {
     }
 
     /**
-     * Returns the threads, changed so that each interrupted call continues with its remaining part. Needs the scratch
-     * region, the runtime's memory in the process.
+     * Returns the threads, changed so that each interrupted call continues with its remaining part. The process must be
+     * ready for injected calls.
      */
     List<ThreadImage> withContinuedCalls(List<ThreadImage> threads) {
         return continuedCalls.applyTo(threads);
+    }
+
+    /**
+     * Returns the threads, with the unchanged registers of those that were stopped at the end of a transfer. If this
+     * state is restored, another capture can still continue the transfers.
+     */
+    List<ThreadImage> withStoppedTransfers(List<ThreadImage> threads) {
+        return threads.stream()
+                .map(t -> {
+                    Registers stopped = process.stopRegisters(t.tid());
+                    return InterruptedTransfers.hasTransferred(stopped) ? t.withRegisters(stopped.copy()) : t;
+                })
+                .toList();
     }
 
     /**
@@ -170,14 +183,15 @@ public final class Capture {
 
     /**
      * Returns whether an unblocked signal for the thread has arrived. Such a signal ends a transfer, which then must
-     * not continue.
+     * not continue. Ignored signals do not count: the kernel queues them only because the thread is traced.
      */
     private boolean isSignalled(int tid, int hostTid, long mask) {
         long caught = process.stash().stream()
                 .filter(s -> s.tid() == tid || s.tid() == 0)
                 .mapToLong(s -> Signals.bit(s.signal()))
                 .reduce(0, (a, b) -> a | b);
-        return ((ProcFs.pendingSignalMask(hostTid) | caught) & ~mask) != 0;
+        long unblocked = (ProcFs.pendingSignalMask(hostTid) | caught) & ~mask;
+        return unblocked != 0 && (unblocked & ~Signals.ignoredBy(hostTid)) != 0;
     }
 
     /**

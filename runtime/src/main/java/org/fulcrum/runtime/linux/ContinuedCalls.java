@@ -163,7 +163,7 @@ final class ContinuedCalls {
                 }));
     }
 
-    /** Returns the threads, changed so that each noted call continues. Needs the scratch region. */
+    /** Returns the threads, changed so that each noted call continues. May inject single calls. */
     List<ThreadImage> applyTo(List<ThreadImage> threads) {
         return threads.stream()
                 .map(t -> continuations

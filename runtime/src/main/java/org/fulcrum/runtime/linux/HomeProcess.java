@@ -118,12 +118,20 @@ public final class HomeProcess implements AutoCloseable {
             long base = Parasite.findBase(mappings, ParasiteLayout.regionBytes(slots));
             ResumeState state = ResumeState.ofCurrentRegisters(process, threads);
             resumeState = state;
-            ProcessImage undo = capture.undoImage(threads, base, slots);
+            ProcessImage undo = capture.undoImage(capture.withStoppedTransfers(threads), base, slots);
             record.saveUndo(undo);
             process.enterWaitingLoop();
+            List<ThreadImage> continued;
             try {
+                process.injectInVdso(); // calls must continue also if the process gets no scratch region
+                continued = capture.withContinuedCalls(threads);
+                if (capture.hasInterruptedCall()) {
+                    continued.stream().filter(t -> !threads.contains(t)).forEach(state::replaceRegisters);
+                    undo = capture.undoImage(continued, base, slots);
+                    record.saveUndo(undo);
+                }
                 process.createScratch(base, slots);
-            } catch (KernelException refused) {
+            } catch (RuntimeException refused) {
                 process.stash().clear(); // the crash record contains these signals
                 detachWithoutScratch(undo, state, record);
                 throw refused;
@@ -131,11 +139,6 @@ public final class HomeProcess implements AutoCloseable {
             try {
                 TrapGuard guard = new TrapGuard(process);
                 guard.install();
-                List<ThreadImage> continued = capture.withContinuedCalls(threads);
-                if (capture.hasInterruptedCall()) {
-                    continued.stream().filter(t -> !threads.contains(t)).forEach(state::replaceRegisters);
-                    record.saveUndo(capture.undoImage(continued, base, slots));
-                }
                 ProcessImage image = capture.complete(continued, slots, Capture.ProcessSignals.STAY_AT_HOME);
                 guard.writeOwnAction(image.signalActions());
                 return image.withOpenMemory(MemoryDescriptors.of(process.pid(), image.mappings()));
@@ -166,6 +169,7 @@ public final class HomeProcess implements AutoCloseable {
         try {
             process.stash().clear(); // the crash record contains these signals
             putBack(undo, record);
+            release(record);
         } catch (RuntimeException e) {
             failure.addSuppressed(e);
         }
@@ -196,21 +200,24 @@ public final class HomeProcess implements AutoCloseable {
     }
 
     /**
-     * Restores and resumes a process that was frozen when an earlier runtime died.
+     * Restores and resumes a process that was frozen when an earlier runtime died. Transfers continue, no matter which
+     * of the two runtimes has interrupted them.
      *
      * @param undo the state that the earlier runtime recorded
      */
     public static void restore(ProcessImage undo, CrashRecord record) {
         HomeProcess home = freeze(undo.pid());
         home.tracer.run(() -> home.putBack(undo, record));
-        home.tracer.close();
+        home.detach(record);
     }
 
+    /** Gives the process its state from before the capture. Its threads stay stopped. */
     private void putBack(ProcessImage undo, CrashRecord record) {
         ResumeState state = ResumeState.afterCrash(process, undo);
         process.enterWaitingLoop();
         if (process.mappings().stream().noneMatch(v -> v.start() == undo.scratchBase())) {
-            detachWithoutScratch(undo, state, record);
+            new SignalRequeue(process).putBackWithoutScratch(undo);
+            restoreThreads(state);
             return;
         }
         process.completeScratch(undo.scratchBase(), undo.scratchSlots());
@@ -222,7 +229,7 @@ public final class HomeProcess implements AutoCloseable {
         }
         putBack(signals, remainingUndo, record);
         new TrapGuard(process).remove();
-        detachThreads(state, record);
+        restoreThreads(state);
     }
 
     private static void putBack(SignalRequeue signals, ProcessImage image, CrashRecord record) {
@@ -239,7 +246,8 @@ public final class HomeProcess implements AutoCloseable {
      */
     private void detachWithoutScratch(ProcessImage undo, ResumeState state, CrashRecord record) {
         new SignalRequeue(process).putBackWithoutScratch(undo);
-        detachThreads(state, record);
+        restoreThreads(state);
+        release(record);
     }
 
     /** The state with which the threads resume if the move is cancelled. */
@@ -287,7 +295,7 @@ public final class HomeProcess implements AutoCloseable {
         tracer.run(() -> {
             if (!detached && process.stash().isEmpty()) {
                 ResumeState.repeatInterruptedCalls(process);
-                process.threads().forEach(t -> process.ptrace().detach(process.hostTid(t)));
+                release(record);
             } else if (!detached) {
                 giveBackSignals(record);
             }
@@ -315,15 +323,20 @@ public final class HomeProcess implements AutoCloseable {
 
     private void detach(ProcessImage image, CrashRecord record) {
         new TrapGuard(process).remove(image.signalActions());
-        detachThreads(resumeState == null ? ResumeState.of(image) : resumeState, record);
+        restoreThreads(resumeState == null ? ResumeState.of(image) : resumeState);
+        release(record);
     }
 
-    private void detachThreads(ResumeState state, CrashRecord record) {
+    private void restoreThreads(ResumeState state) {
         process.enterWaitingLoop(); // moves all threads out of the scratch region
         if (process.injection().scratch() != 0) {
             process.removeScratch();
         }
         state.apply(process);
+        process.forgetStopRegisters();
+    }
+
+    private void release(CrashRecord record) {
         record.clearUndo();
         process.threads().forEach(t -> process.ptrace().detach(process.hostTid(t)));
         detached = true;
@@ -382,12 +395,12 @@ public final class HomeProcess implements AutoCloseable {
             threads.restoreKernelState();
             new ThreadTimers(process).start(image);
             new SettingsCalls(process).apply(process.leader(), image.settings());
-            room.restoreLimits();
             SignalRequeue signals = new SignalRequeue(process);
             signals.clearTable();
             // This is the commit: from now on, the program is the process at home and no longer the body on the host.
             record.saveUndo(signals.withCaught(image).threadsAndSignals());
             putBack(signals, image, record);
+            room.restoreLimits();
             detach(image, record);
         });
         tracer.close();

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -11,7 +12,7 @@ import org.fulcrum.runtime.platform.Vma;
 
 /**
  * Makes room for a homecoming in a process that is near its limits. The process needs the program's memory and the
- * scratch region at the same time, and a few descriptors. Not thread-safe.
+ * scratch region at the same time, a few descriptors, and room in its queue of signals. Not thread-safe.
  */
 final class HomecomingRoom {
     /** Memory for the small mappings that a homecoming adds, in bytes. */
@@ -20,6 +21,10 @@ final class HomecomingRoom {
     /** Number of descriptors that a homecoming needs at most, besides one per thread if it fails. */
     private static final int SPARE_DESCRIPTORS = 128;
 
+    /** Number of signals that other processes of the user may queue during a homecoming. */
+    private static final int SPARE_SIGNALS = 4096;
+
+    private static final int FIRST_REAL_TIME_SIGNAL = 32;
     private static final int MAP_PRIVATE_FIXED_ANONYMOUS_NORESERVE = 0x2 | 0x10 | 0x20 | 0x4000;
     private static final long PAGE_BYTES = 4096;
 
@@ -41,6 +46,7 @@ final class HomecomingRoom {
         long tableSize =
                 ProcFs.status(process.pid(), "FDSize").map(Long::parseLong).orElse(0L);
         raise(limits, ResourceLimits.RLIMIT_NOFILE, tableSize + image.threads().size() + SPARE_DESCRIPTORS);
+        makeForSignals(limits, image);
         long bytes = image.mappings().stream().mapToLong(Vma::length).sum()
                 + ParasiteLayout.regionBytes(image.scratchSlots())
                 + SPARE_BYTES;
@@ -48,6 +54,30 @@ final class HomecomingRoom {
         boolean fitsData = raise(limits, ResourceLimits.RLIMIT_DATA, bytes);
         if (!fitsAddresses || !fitsData) {
             process.shrinkScratch(SignalRequeue.requiredSlots(image));
+        }
+    }
+
+    /**
+     * Makes room for the real-time signals that wait in the body. They are queued only after the commit, where nothing
+     * may fail. Other signals do not need room.
+     */
+    private void makeForSignals(List<Long> limits, ProcessImage image) {
+        long waiting = Stream.concat(
+                        image.pending().stream(), image.threads().stream().flatMap(t -> t.pending().stream()))
+                .filter(info -> SignalInfo.signal(info) >= FIRST_REAL_TIME_SIGNAL)
+                .count();
+        if (waiting == 0) {
+            return;
+        }
+        long queued = ProcFs.status(process.pid(), "SigQ") // signals of all processes of the user, and the limit
+                .map(figures -> Long.parseLong(figures.substring(0, figures.indexOf('/'))))
+                .orElse(0L);
+        long hard = limits.get(2 * ResourceLimits.RLIMIT_SIGPENDING + 1);
+        if (!raise(limits, ResourceLimits.RLIMIT_SIGPENDING, queued + waiting + SPARE_SIGNALS)
+                && hard < queued + waiting) {
+            throw new KernelException(
+                    "queueing " + waiting + " waiting signals under RLIMIT_SIGPENDING of process " + process.pid(),
+                    Errno.EAGAIN);
         }
     }
 

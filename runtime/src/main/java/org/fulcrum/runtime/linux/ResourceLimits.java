@@ -20,7 +20,7 @@ public final class ResourceLimits {
     private static final int RLIMIT_RSS = 5;
     private static final int RLIMIT_MEMLOCK = 8;
     static final int RLIMIT_AS = 9;
-    private static final int RLIMIT_SIGPENDING = 11;
+    static final int RLIMIT_SIGPENDING = 11;
     private static final int[] BODY_LIMITS = {
         RLIMIT_DATA, RLIMIT_STACK, RLIMIT_RSS, RLIMIT_MEMLOCK, RLIMIT_AS, RLIMIT_SIGPENDING, RLIMIT_CORE, RLIMIT_CPU
     };

@@ -114,9 +114,10 @@ public final class Signals {
         };
     }
 
-    /** Returns whether a signal without a handler has no effect. */
-    public static boolean ignoredByDefault(int signal) {
-        return signal == SIGCHLD || signal == SIGCONT || signal == SIGURG || signal == SIGWINCH;
+    /** Returns the mask of the signals that have no effect on a process. */
+    public static long ignoredBy(int pid) {
+        long byDefault = bit(SIGCHLD) | bit(SIGCONT) | bit(SIGURG) | bit(SIGWINCH);
+        return ProcFs.statusMask(pid, "SigIgn") | byDefault & ~ProcFs.statusMask(pid, "SigCgt");
     }
 
     /**

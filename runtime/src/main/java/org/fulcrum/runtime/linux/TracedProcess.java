@@ -258,12 +258,17 @@ public final class TracedProcess {
         return vdso;
     }
 
+    /** Makes threads execute further calls in the vdso. Only single calls are possible there. */
+    void injectInVdso() {
+        injection.useInjectionPoint(vdso().prepare());
+    }
+
     /**
      * Maps the scratch region, the runtime's memory in the process, and writes the runtime's code into it. The process
      * executes the calls for this in its vdso.
      */
     public void createScratch(long base, int slots) {
-        injection.useInjectionPoint(vdso().prepare());
+        injectInVdso();
         scratchBytes = ParasiteLayout.regionBytes(slots);
         int flags = 0x2 | 0x20 | 0x100000 | 0x4000; // PRIVATE, ANONYMOUS, FIXED_NOREPLACE, NORESERVE
         callOrThrow(leader, "mapping the scratch region", Nr.MMAP, base, ParasiteLayout.CODE_BYTES, 3, flags, -1, 0);
@@ -281,7 +286,7 @@ public final class TracedProcess {
      * page, or contains no code yet.
      */
     void completeScratch(long base, int slots) {
-        injection.useInjectionPoint(vdso().prepare());
+        injectInVdso();
         scratchBytes = ParasiteLayout.regionBytes(slots);
         growScratch(base); // fails if the region already has its size
         installParasite(base);
@@ -325,7 +330,7 @@ public final class TracedProcess {
     /** Unmaps the scratch region. This must be the last injected call, and no thread may execute code in the region. */
     void removeScratch() {
         long base = injection.scratch();
-        injection.useInjectionPoint(vdso().prepare());
+        injectInVdso();
         callOrThrow(leader, "unmapping the scratch region", Nr.MUNMAP, base, scratchBytes);
     }
 
