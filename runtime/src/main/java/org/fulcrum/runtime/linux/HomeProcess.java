@@ -110,7 +110,6 @@ public final class HomeProcess implements AutoCloseable {
             process.runOutOfVdso(Ptrace.OPTIONS_HOME);
             List<Vma> mappings = process.mappings();
             Capture capture = Capture.atHome(process, sleeps);
-            descriptors = DescriptorTable.readInBackground(process.pid()); // no thread of the process runs now
             List<ThreadImage> threads = capture.readThreads().stream()
                     .map(this::withoutSignalfdSignals)
                     .toList();
@@ -120,7 +119,8 @@ public final class HomeProcess implements AutoCloseable {
             resumeState = state;
             ProcessImage undo = capture.undoImage(capture.withStoppedTransfers(threads), base, slots);
             record.saveUndo(undo);
-            process.enterWaitingLoop();
+            process.enterWaitingLoop(); // until here, the death of this runtime cuts transfers short
+            CompletableFuture<DescriptorTable> unusedReading = readDescriptors();
             List<ThreadImage> continued;
             try {
                 process.injectInVdso(); // calls must continue also if the process gets no scratch region
@@ -180,12 +180,16 @@ public final class HomeProcess implements AutoCloseable {
      * is complete.
      */
     public DescriptorTable descriptors() {
+        return readDescriptors().join();
+    }
+
+    private CompletableFuture<DescriptorTable> readDescriptors() {
         CompletableFuture<DescriptorTable> reading = descriptors;
         if (reading == null) {
             reading = DescriptorTable.readInBackground(process.pid());
             descriptors = reading;
         }
-        return reading.join();
+        return reading;
     }
 
     /** Removes the pending signals that a signalfd reads. They stay at home, because the signalfd is there. */
