@@ -257,9 +257,7 @@ final class MirrorCalls {
             flags |= CallLayout.FILLS_BUFFERS | (result < p.call.length(0) ? CallLayout.PARTLY_DONE : 0);
         }
         boolean partial = result > 0 || p.call.hasBufferWith(CallLayout.CONTINUED);
-        if (partial
-                ? PartialWrites.brokePipe(mirrors.pid(), p.call, result)
-                : result == -Errno.EPIPE && raisesSigpipe(p)) {
+        if (partial ? PartialWrites.brokePipe(mirrors, p.call, result) : result == -Errno.EPIPE && raisesSigpipe(p)) {
             flags |= CallLayout.BROKEN_PIPE;
         }
         if (result == -Errno.EFBIG && !partial && isSignalPending(p.mirror, Signals.SIGXFSZ)) {
@@ -267,7 +265,7 @@ final class MirrorCalls {
         }
         long timeout = (flags & CallLayout.CANCELLED) == 0
                 ? 0
-                : SocketTimeouts.nanos(mirrors.pid(), p.call.nr(), p.call.argument(0));
+                : SocketTimeouts.nanosOfMirrorCall(mirrors, p.call.nr(), p.call.argument(0));
         if (timeout > 0) {
             results.send(p.call.sequence(), timeout, flags | CallLayout.SOCKET_TIMEOUT);
         } else {
@@ -300,7 +298,7 @@ final class MirrorCalls {
 
     /** Returns whether an interrupted call was waiting for all the bytes or messages that it requests. */
     private boolean awaitsAll(CallRequest call) {
-        long awaited = AwaitedAmount.ofInterruptedCall(mirrors.pid(), call.nr(), call.arguments());
+        long awaited = AwaitedAmount.ofMirrorCall(mirrors, call.nr(), call.arguments());
         boolean hasOneBuffer = call.nr() == Nr.READ || call.nr() == Nr.RECVFROM;
         return awaited == AwaitedAmount.ALL || hasOneBuffer && awaited >= call.argument(2);
     }

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.IntFunction;
 import org.fulcrum.runtime.abi.Nr;
 
 /**
@@ -26,9 +27,18 @@ public final class AwaitedAmount {
      * After recvmmsg(2), this method also removes the interruption from the socket. The kernel stores it there as an
      * error for the next call (net/socket.c, do_recvmmsg).
      *
-     * @param pid process that has the descriptors of the call
+     * @param pid stopped process that has the descriptors of the call
      */
     public static long ofInterruptedCall(int pid, int nr, long[] arguments) {
+        return of(pid, nr, arguments, fd -> OpenFileCopy.ofStoppedProcess(pid, fd));
+    }
+
+    /** Does the same as {@link #ofInterruptedCall} for a call that a mirror has executed. */
+    public static long ofMirrorCall(Mirrors mirrors, int nr, long[] arguments) {
+        return of(mirrors.pid(), nr, arguments, fd -> OpenFileCopy.ofDeputy(mirrors, fd));
+    }
+
+    private static long of(int pid, int nr, long[] arguments, IntFunction<OpenFileCopy> copyDescriptor) {
         if (!isTransfer(nr)) {
             return 0;
         }
@@ -40,7 +50,7 @@ public final class AwaitedAmount {
         if (FileKinds.isMemoryDevice(path)) {
             return nr == Nr.SPLICE ? 0 : ALL;
         }
-        try (OpenFileCopy file = OpenFileCopy.of(pid, fd)) {
+        try (OpenFileCopy file = copyDescriptor.apply(fd)) {
             return file.isNonBlocking() ? 0 : ofBlockingFile(file, nr, arguments);
         }
     }

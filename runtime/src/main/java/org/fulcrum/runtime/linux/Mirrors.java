@@ -364,7 +364,7 @@ public final class Mirrors implements AutoCloseable {
         ByteBuffer fds = ByteBuffer.wrap(memory.read(pid, at, 8)).order(ByteOrder.LITTLE_ENDIAN);
         int pidfd = Descriptors.pidfd(pid);
         int runtimeFd = copyDescriptor(pidfd, fds.getInt(0));
-        RuntimeSockets.mark(pidfd, fds.getInt(4));
+        RuntimeSockets.markAndClose(copyDescriptor(pidfd, fds.getInt(4)));
         Descriptors.close(pidfd);
         long processFd = call(parent, Nr.FCNTL, fds.getInt(4), 1030, minDescriptor);
         call(parent, Nr.CLOSE, fds.getInt(0));

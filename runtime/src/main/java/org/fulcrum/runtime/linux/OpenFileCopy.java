@@ -1,12 +1,14 @@
 package org.fulcrum.runtime.linux;
 
+import java.util.function.IntUnaryOperator;
 import org.fulcrum.runtime.abi.Nr;
 
 /**
- * A copy of a descriptor of another process. Reports the settings that decide how long calls on the descriptor wait. A
- * setting is 0 or false if the file does not have it, or if the descriptor cannot be copied. Belongs to one thread.
+ * A copy of a descriptor of another process. Reports the state of the file, and the settings that decide how long calls
+ * on it wait. A result is 0 or false if the file does not have the setting, or if the descriptor cannot be copied.
+ * Belongs to one thread.
  */
-final class OpenFileCopy implements AutoCloseable {
+public final class OpenFileCopy implements AutoCloseable {
     private static final int F_GETFL = 3;
     private static final int O_NONBLOCK = 0x800;
     private static final int SO_TYPE = 3;
@@ -15,6 +17,11 @@ final class OpenFileCopy implements AutoCloseable {
     private static final long TCGETS = 0x5401;
     private static final long TIOCGPTN = 0x8004_5430L;
     private static final int ICANON = 2;
+    private static final int POLLERR = 8;
+    private static final int POLLFD_BYTES = 8;
+
+    /** Offset of revents in struct pollfd. */
+    private static final int REVENTS_OFFSET = 6;
 
     /** Offset of c_lflag in struct termios. */
     private static final int LOCAL_MODES_OFFSET = 12;
@@ -33,15 +40,32 @@ final class OpenFileCopy implements AutoCloseable {
         this.fd = fd;
     }
 
-    /** Copies the descriptor {@code fd} of a process. */
-    static OpenFileCopy of(int pid, int fd) {
-        long pidfd = Kernel.call(Nr.PIDFD_OPEN, pid, 0);
+    /** Copies a descriptor of a process whose threads are all stopped. */
+    static OpenFileCopy ofStoppedProcess(int pid, int fd) {
+        return of(pid, pidfd -> Descriptors.copyFromProcess(pidfd, fd));
+    }
+
+    /** Copies a descriptor of a deputy, unless another program has replaced the deputy ({@link DeputyGuard}). */
+    public static OpenFileCopy ofDeputy(Mirrors mirrors, int fd) {
+        return of(mirrors.pid(), pidfd -> mirrors.copyDescriptor(pidfd, fd));
+    }
+
+    private static OpenFileCopy of(int pid, IntUnaryOperator copyWithPidfd) {
+        int pidfd = (int) Kernel.call(Nr.PIDFD_OPEN, pid, 0);
         if (pidfd < 0) {
             return new OpenFileCopy(-1);
         }
-        int copy = Descriptors.copyFromProcess((int) pidfd, fd);
-        Descriptors.close((int) pidfd);
+        int copy = copyWithPidfd.applyAsInt(pidfd);
+        Descriptors.close(pidfd);
         return new OpenFileCopy(copy);
+    }
+
+    /** Returns whether poll(2) reports an error. The write end of a pipe does so if the pipe has no reader. */
+    public boolean hasPollError() {
+        value.clear(0, POLLFD_BYTES);
+        value.putInt(0, fd);
+        Kernel.call(Nr.POLL, value.address(), 1, 0);
+        return (value.getShort(REVENTS_OFFSET) & POLLERR) != 0;
     }
 
     boolean isNonBlocking() {
@@ -90,6 +114,7 @@ final class OpenFileCopy implements AutoCloseable {
     public void close() {
         if (fd >= 0) {
             Descriptors.close(fd);
+            ChildProcesses.awaitDescriptorsClosed();
         }
     }
 }

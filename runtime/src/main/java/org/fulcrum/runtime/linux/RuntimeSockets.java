@@ -22,9 +22,8 @@ final class RuntimeSockets {
 
     private RuntimeSockets() {}
 
-    /** Marks descriptor {@code fd} of a process. */
-    static void mark(int pidfd, int fd) {
-        int copy = Descriptors.copyFromProcess(pidfd, fd);
+    /** Marks a socket through a copy of its descriptor, and closes the copy. Ignores a negative errno. */
+    static void markAndClose(int copy) {
         if (copy >= 0) {
             Descriptors.setOption(copy, SOL_SOCKET, SO_RCVLOWAT, MARK);
             Descriptors.close(copy);

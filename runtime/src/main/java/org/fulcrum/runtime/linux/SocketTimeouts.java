@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.Nr;
 
 /**
@@ -43,16 +44,25 @@ public final class SocketTimeouts {
     /**
      * Returns the socket timeout that limits a call, in nanoseconds. 0 if there is none.
      *
-     * @param pid process that makes the call
+     * @param pid stopped process that makes the call
      * @param nr number of the call
      * @param fd first argument of the call
      */
     public static long nanos(int pid, long nr, long fd) {
+        return read(nr, () -> OpenFileCopy.ofStoppedProcess(pid, (int) fd));
+    }
+
+    /** Does the same as {@link #nanos} for a call that a mirror has executed. */
+    public static long nanosOfMirrorCall(Mirrors mirrors, long nr, long fd) {
+        return read(nr, () -> OpenFileCopy.ofDeputy(mirrors, (int) fd));
+    }
+
+    private static long read(long nr, Supplier<OpenFileCopy> copySocket) {
         Direction direction = Direction.of(nr);
         if (direction == Direction.NONE) {
             return 0;
         }
-        try (OpenFileCopy socket = OpenFileCopy.of(pid, (int) fd)) {
+        try (OpenFileCopy socket = copySocket.get()) {
             return socket.timeoutNanos(direction.option);
         }
     }

@@ -84,7 +84,7 @@ public final class TraceeDescriptors {
     private Pair pairAbove(int floor) {
         Pair low = pair(injection.scratch() + ParasiteLayout.PAYLOAD_AREA, SOCK_SEQPACKET_CLOEXEC);
         int pidfd = Descriptors.pidfd(pid);
-        RuntimeSockets.mark(pidfd, low.processFd());
+        RuntimeSockets.markAndClose(Descriptors.copyFromProcess(pidfd, low.processFd()));
         Descriptors.close(pidfd);
         long high = injection.call(leader, registers, Nr.FCNTL, low.processFd(), F_DUPFD_CLOEXEC, floor);
         close(low.processFd());

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.Timeout;
 /** A real shell executes another program. */
 @Timeout(60)
 class DeputyGuardTest {
+    private static final int STANDARD_ERROR = 2;
+
     @Test
     void runtimeReachesNeitherMemoryNorDescriptorsOfTheNextProgram() throws IOException {
         Process shell = new ProcessBuilder("sh", "-c", "echo; read line; exec cat").start();
@@ -40,6 +43,25 @@ class DeputyGuardTest {
     }
 
     @Test
+    void fileCopyReportsNothingAboutTheNextProgram() throws IOException {
+        Process shell = new ProcessBuilder("sh", "-c", "echo; read line; exec cat").start();
+        int pid = (int) shell.pid();
+        try (Mirrors mirrors = new Mirrors(pid, 0, 1)) {
+            assertEquals("", shell.inputReader().readLine());
+            mirrors.guard();
+            assertFalse(hasPollError(mirrors, STANDARD_ERROR));
+            shell.getErrorStream().close();
+            assertTrue(hasPollError(mirrors, STANDARD_ERROR));
+
+            shell.outputWriter().append("\ncat runs\n").flush();
+            assertEquals("cat runs", shell.inputReader().readLine());
+            assertFalse(hasPollError(mirrors, STANDARD_ERROR));
+        } finally {
+            shell.destroyForcibly();
+        }
+    }
+
+    @Test
     void recoveryKillsAProgramThatIsNoDeputy() throws Exception {
         Process cat = new ProcessBuilder("sh", "-c", "cat <&0; echo $?").start();
         try {
@@ -52,6 +74,12 @@ class DeputyGuardTest {
             assertEquals("137", cat.inputReader().readLine());
         } finally {
             cat.destroyForcibly();
+        }
+    }
+
+    private static boolean hasPollError(Mirrors mirrors, int fd) {
+        try (OpenFileCopy file = OpenFileCopy.ofDeputy(mirrors, fd)) {
+            return file.hasPollError();
         }
     }
 
