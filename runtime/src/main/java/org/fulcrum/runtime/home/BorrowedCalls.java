@@ -4,6 +4,7 @@ import java.io.IOException;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
+import org.fulcrum.runtime.linux.Descriptors;
 import org.fulcrum.runtime.linux.Kernel;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
@@ -21,7 +22,6 @@ final class BorrowedCalls implements AutoCloseable {
     private static final int MSG_NOSIGNAL = 0x4000;
     private static final int RWF_NOWAIT = 8;
     private static final int SEEK_CUR = 1;
-    private static final int F_GETFL = 3;
     private static final int O_NONBLOCK = 0x800;
     private static final int O_APPEND = 0x400;
     private static final int RLIMIT_FSIZE = 1;
@@ -270,13 +270,12 @@ final class BorrowedCalls implements AutoCloseable {
      * many bytes were written.
      */
     private static boolean appends(DescriptorCopy b) {
-        return b.type() == BorrowedDescriptors.Type.REGULAR_FILE
-                && (Kernel.call(Nr.FCNTL, b.fd(), F_GETFL) & O_APPEND) != 0;
+        return b.type() == BorrowedDescriptors.Type.REGULAR_FILE && Descriptors.hasStatusFlag(b.fd(), O_APPEND);
     }
 
     /** Returns whether a write waits until all bytes are written. */
     private static boolean isBlocking(DescriptorCopy b) {
-        return (Kernel.call(Nr.FCNTL, b.fd(), F_GETFL) & O_NONBLOCK) == 0;
+        return !Descriptors.hasStatusFlag(b.fd(), O_NONBLOCK);
     }
 
     private long writeWithoutWaiting(DescriptorCopy b, CallRequest call, long from, int length) {

@@ -33,11 +33,9 @@ final class BorrowedDescriptors implements AutoCloseable {
     private static final int SOCKET = 0140000;
     private static final int REGULAR = 0100000;
     private static final int FIFO = 0010000;
-    private static final int F_GETFL = 3;
     private static final int F_SETFL = 4;
     private static final int O_DIRECT = 0x4000;
     private static final int SETUID_SETGID = 06000;
-    private static final int SOL_SOCKET = 1;
     private static final int SO_DOMAIN = 39;
     private static final Set<Integer> INTERNET_DOMAINS = Set.of(2, 10);
 
@@ -144,10 +142,8 @@ final class BorrowedDescriptors implements AutoCloseable {
     }
 
     /** Unix and netlink sockets report the writer's identity to the receiver. Internet sockets do not. */
-    private boolean isInternetSocket(int fd) {
-        stat.putInt(Integer.BYTES, Integer.BYTES);
-        return Kernel.call(Nr.GETSOCKOPT, fd, SOL_SOCKET, SO_DOMAIN, stat.address(), stat.at(Integer.BYTES), 0) == 0
-                && INTERNET_DOMAINS.contains(stat.getInt(0));
+    private static boolean isInternetSocket(int fd) {
+        return INTERNET_DOMAINS.contains(Descriptors.option(fd, SO_DOMAIN));
     }
 
     private String procPath(int fd) {
@@ -165,7 +161,7 @@ final class BorrowedDescriptors implements AutoCloseable {
         }
         return switch (stat.getInt(STAT_MODE) & FILE_TYPE_MASK) {
             // O_DIRECT requires aligned memory, which the mirrors have.
-            case REGULAR -> (Kernel.call(Nr.FCNTL, fd, F_GETFL) & O_DIRECT) == 0 ? Type.REGULAR_FILE : Type.OTHER;
+            case REGULAR -> Descriptors.hasStatusFlag(fd, O_DIRECT) ? Type.OTHER : Type.REGULAR_FILE;
             case SOCKET -> Type.SOCKET;
             case FIFO -> Type.PIPE;
             default -> Type.OTHER;

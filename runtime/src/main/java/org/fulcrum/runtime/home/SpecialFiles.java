@@ -1,11 +1,13 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.linux.Descriptors.option;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
-import org.fulcrum.runtime.linux.Kernel;
+import org.fulcrum.runtime.linux.Descriptors;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 
@@ -15,9 +17,7 @@ import org.fulcrum.runtime.platform.CallLayout;
  * ({@link CallLayout#SPECIAL_FILE}). Not thread-safe.
  */
 final class SpecialFiles {
-    private static final int F_GETFL = 3;
     private static final int O_DIRECT = 0x4000;
-    private static final int SOL_SOCKET = 1;
     private static final int SO_TYPE = 3;
     private static final int SO_DOMAIN = 39;
     private static final int SOCK_STREAM = 1;
@@ -26,7 +26,6 @@ final class SpecialFiles {
 
     private final BorrowedDescriptors descriptors;
     private final ResultWriter results;
-    private final NativeMemory option = new NativeMemory(2 * Integer.BYTES);
 
     SpecialFiles(BorrowedDescriptors descriptors, ResultWriter results) {
         this.descriptors = descriptors;
@@ -73,7 +72,7 @@ final class SpecialFiles {
     }
 
     private static boolean isDirect(int fd) {
-        return (Kernel.call(Nr.FCNTL, fd, F_GETFL) & O_DIRECT) != 0;
+        return Descriptors.hasStatusFlag(fd, O_DIRECT);
     }
 
     private String deputyPath(int fd) {
@@ -95,12 +94,5 @@ final class SpecialFiles {
         }
         // A received datagram of UDP is always smaller than a call.
         return sends || type != SOCK_DGRAM || !INTERNET_DOMAINS.contains(option(fd, SO_DOMAIN));
-    }
-
-    /** Returns an option of a socket, or -1 if the file is not a socket. */
-    private int option(int fd, int name) {
-        option.putInt(Integer.BYTES, Integer.BYTES);
-        long failed = Kernel.call(Nr.GETSOCKOPT, fd, SOL_SOCKET, name, option.address(), option.at(Integer.BYTES), 0);
-        return failed < 0 ? -1 : option.getInt(0);
     }
 }

@@ -18,6 +18,7 @@ public final class Descriptors {
     private static final int CONTROL = 96;
     private static final int CONTROL_BYTES = 24;
     private static final int CMSG_LENGTH = 20;
+    private static final int F_GETFL = 3;
     private static final int SOL_SOCKET = 1;
     private static final int SO_SNDBUF = 7;
     private static final int SCM_RIGHTS = 1;
@@ -42,6 +43,20 @@ public final class Descriptors {
     /** Sets a socket's send buffer to the smallest size that the kernel allows (socket(7), SO_SNDBUF). */
     static void minimizeSendBuffer(int fd) {
         Kernel.check(setOption(fd, SOL_SOCKET, SO_SNDBUF, 1), "reducing the send buffer of a socket");
+    }
+
+    /** Returns whether an open file has a status flag such as O_NONBLOCK (fcntl(2)). False if it is not open. */
+    public static boolean hasStatusFlag(int fd, int flag) {
+        long flags = Kernel.call(Nr.FCNTL, fd, F_GETFL);
+        return flags >= 0 && (flags & flag) != 0;
+    }
+
+    /** Returns an integer option of the level SOL_SOCKET (socket(7)), or -1 if the file is not a socket. */
+    public static int option(int fd, int name) {
+        NativeMemory m = new NativeMemory(2 * Integer.BYTES);
+        m.putInt(Integer.BYTES, Integer.BYTES);
+        long result = Kernel.call(Nr.GETSOCKOPT, fd, SOL_SOCKET, name, m.address(), m.at(Integer.BYTES), 0);
+        return Kernel.failed(result) ? -1 : m.getInt(0);
     }
 
     /** Sets a socket option that is an integer (setsockopt(2)). Returns 0 or a negative errno. */

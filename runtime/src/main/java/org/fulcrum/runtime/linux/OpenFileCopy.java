@@ -9,7 +9,6 @@ import org.fulcrum.runtime.abi.Nr;
  * Belongs to one thread.
  */
 public final class OpenFileCopy implements AutoCloseable {
-    private static final int F_GETFL = 3;
     private static final int O_NONBLOCK = 0x800;
     private static final int SO_TYPE = 3;
     private static final int SO_ERROR = 4;
@@ -69,17 +68,16 @@ public final class OpenFileCopy implements AutoCloseable {
     }
 
     boolean isNonBlocking() {
-        long flags = Kernel.call(Nr.FCNTL, fd, F_GETFL);
-        return flags >= 0 && (flags & O_NONBLOCK) != 0;
+        return Descriptors.hasStatusFlag(fd, O_NONBLOCK);
     }
 
     boolean isStreamSocket() {
-        return readOption(SO_TYPE) && value.getInt(0) == SocketCalls.SOCK_STREAM;
+        return Descriptors.option(fd, SO_TYPE) == SocketCalls.SOCK_STREAM;
     }
 
     /** Returns the min number of bytes that a receive waits for (socket(7), SO_RCVLOWAT). */
     int lowWaterMark() {
-        return readOption(SO_RCVLOWAT) ? value.getInt(0) : 0;
+        return Math.max(0, Descriptors.option(fd, SO_RCVLOWAT));
     }
 
     /** Returns the value of SO_RCVTIMEO or SO_SNDTIMEO, in nanoseconds. */

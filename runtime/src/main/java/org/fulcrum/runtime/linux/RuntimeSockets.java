@@ -4,7 +4,6 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.fulcrum.runtime.abi.Nr;
 
 /**
  * Marks the sockets that a runtime creates in a deputy, so that the next runtime can distinguish them from the
@@ -37,7 +36,8 @@ final class RuntimeSockets {
         for (int fd : allDescriptors(pid)) {
             int copy = Descriptors.copyFromProcess(pidfd, fd);
             if (copy >= 0) {
-                if (option(copy, SO_RCVLOWAT) == MARK && option(copy, SO_TYPE) == SOCK_SEQPACKET) {
+                if (Descriptors.option(copy, SO_RCVLOWAT) == MARK
+                        && Descriptors.option(copy, SO_TYPE) == SOCK_SEQPACKET) {
                     marked.add(fd);
                 }
                 Descriptors.close(copy);
@@ -53,12 +53,5 @@ final class RuntimeSockets {
         return names == null
                 ? new int[0]
                 : Arrays.stream(names).mapToInt(Integer::parseInt).toArray();
-    }
-
-    private static int option(int fd, int option) {
-        NativeMemory m = new NativeMemory(2 * Integer.BYTES);
-        m.putInt(Integer.BYTES, Integer.BYTES);
-        long result = Kernel.call(Nr.GETSOCKOPT, fd, SOL_SOCKET, option, m.address(), m.at(Integer.BYTES), 0);
-        return Kernel.failed(result) ? -1 : m.getInt(0);
     }
 }
