@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux;
 
-import java.nio.charset.StandardCharsets;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 
@@ -45,9 +44,8 @@ public final class BodyMappings {
      * @return the descriptor in the body, or a negative errno
      */
     public long createCopy(String path, long bytes) {
-        long fd = body.callByCourier(Nr.MEMFD_CREATE, new long[] {
-            store((ProcFs.COPY_NAME + path + "\0").getBytes(StandardCharsets.ISO_8859_1)), MFD_CLOEXEC
-        });
+        long name = FileCopies.writeName(body.process(), path);
+        long fd = body.callByCourier(Nr.MEMFD_CREATE, new long[] {name, MFD_CLOEXEC});
         if (!Kernel.failed(fd) && Kernel.failed(write(fd, bytes - 1, new byte[1]))) {
             close(fd);
             return -Errno.ENOMEM;

@@ -47,20 +47,26 @@ final class FileCopies {
         return missing.stream()
                 .filter(v -> v.isReadOnlySharedFile() || v.has(VmaFlag.UNCHANGED))
                 .filter(v -> !code.contains(v.path()) && !v.has(VmaFlag.GUARD))
-                .filter(v -> name(v).length() <= MAX_NAME_BYTES)
+                .filter(v -> name(v.filePath()).length() <= MAX_NAME_BYTES)
                 .limit(MAX_COPIES)
                 .toList();
     }
 
-    private static String name(Vma v) {
-        return ProcFs.COPY_NAME + v.filePath();
+    private static String name(String path) {
+        return ProcFs.COPY_NAME + path;
+    }
+
+    /** Writes the name for the copy of a file into a process. Returns the address to pass to memfd_create(2). */
+    static long writeName(TracedProcess process, String path) {
+        Injection.Payload payload = process.injection().new Payload();
+        long address = payload.add((name(path) + "\0").getBytes(StandardCharsets.ISO_8859_1));
+        payload.write();
+        return address;
     }
 
     /** Creates an empty copy, and maps it so that the pages that arrive are written into the copy. */
     void create(Vma v) {
-        Injection.Payload payload = process.injection().new Payload();
-        long name = payload.add((name(v) + "\0").getBytes(StandardCharsets.ISO_8859_1));
-        payload.write();
+        long name = writeName(process, v.filePath());
         String action = "copying " + v.path();
         long fd = process.callOrThrow(process.leader(), action, Nr.MEMFD_CREATE, name, 0);
         descriptors.put(v, fd);
@@ -78,9 +84,7 @@ final class FileCopies {
             int flags = v.shared() ? SharedObjects.MAP_SHARED_FIXED_NORESERVE : MAP_PRIVATE_FIXED_NORESERVE;
             steps.add(mapStep(v, v.protection(), flags, fd));
             steps.add(Step.of("close", Nr.CLOSE, fd));
-            for (int advice : VmaFlag.advice(0, v.flags())) {
-                steps.add(Step.tolerant("madvise", Nr.MADVISE, v.start(), v.length(), advice));
-            }
+            steps.addAll(MappingAdvice.steps(v, 0));
         });
         return steps;
     }

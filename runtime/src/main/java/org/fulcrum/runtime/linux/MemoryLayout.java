@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,10 +74,11 @@ final class MemoryLayout {
         boolean isNewVessel = bodyFiles.isPresent();
         List<Vma> current = process.mappingsWithFlags();
         List<Vma> existing = current.stream().filter(v -> !v.kernelOwned()).toList();
-        List<Vma> copied = FileCopies.select(missingFiles);
+        Set<Vma> copied = new LinkedHashSet<>(FileCopies.select(missingFiles));
+        Set<Vma> missing = Set.copyOf(missingFiles);
         List<Vma> wanted = image.mappings().stream()
                 .filter(v -> !v.kernelOwned() && !copied.contains(v))
-                .map(v -> missingFiles.contains(v) ? v.asMemory() : v)
+                .map(v -> missing.contains(v) ? v.asMemory() : v)
                 .toList();
         if (isNewVessel) {
             unmap(MappingDiff.plan(existing, List.of()));
@@ -172,7 +174,7 @@ final class MemoryLayout {
                 steps.add(Step.of(
                         "mprotect", Nr.MPROTECT, s.range().start(), s.range().length(), protection));
             }
-            advise(s.range(), s.currentFlags());
+            steps.addAll(MappingAdvice.steps(s.range(), s.currentFlags()));
             flushIfFull();
         }
 
@@ -194,18 +196,8 @@ final class MemoryLayout {
                 checks.put(steps.size(), v);
                 steps.add(Step.of("mapping memory", Nr.MMAP, v.start(), v.length(), protection, flags, -1, 0));
             }
-            advise(v, 0);
+            steps.addAll(MappingAdvice.steps(v, 0)); // before the pages arrive, so that they get the requested size
             flushIfFull();
-        }
-
-        /**
-         * Applies the mapping's madvise(2) settings before its pages arrive, so that the pages get the requested size.
-         * A failure is ignored, because some kernels do not know every setting.
-         */
-        private void advise(Vma v, int traitsNow) {
-            for (int advice : VmaFlag.advice(traitsNow, v.flags())) {
-                steps.add(Step.tolerant("madvise", Nr.MADVISE, v.start(), v.length(), advice));
-            }
         }
 
         /** Maps a file in a new vessel. Its only descriptor is the channel with number 1, so the file gets number 0. */

@@ -8,7 +8,6 @@ import org.fulcrum.runtime.linux.Injection.Step;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.SharedObject;
 import org.fulcrum.runtime.platform.Vma;
-import org.fulcrum.runtime.platform.VmaFlag;
 
 /**
  * Creates the shared memory objects of a stopped process that are mapped several times or have descriptors. At home, an
@@ -100,9 +99,7 @@ final class SharedObjects {
                     MAP_SHARED_FIXED_NORESERVE,
                     fd,
                     v.offset()));
-            for (int advice : VmaFlag.advice(0, v.flags())) {
-                steps.add(Step.tolerant("madvise", Nr.MADVISE, v.start(), v.length(), advice));
-            }
+            steps.addAll(MappingAdvice.steps(v, 0));
         }
         return steps;
     }
