@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.guest;
 
 import java.util.Arrays;
-import org.fulcrum.runtime.linux.MappingQuery;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.ProgramMemory;
 
@@ -20,7 +19,7 @@ final class OutputWriter {
      * @param bodyPid pid of the body on this node
      */
     OutputWriter(int bodyPid) {
-        memory = new ProgramMemory(new MappingQuery(bodyPid)); // never queried, so there is nothing to close
+        memory = new ProgramMemory(bodyPid);
         pollAnswers = new PollAnswers(memory);
     }
 

@@ -35,7 +35,7 @@ final class RequestFrame {
      * @param bodyPid pid of the process on this node
      */
     RequestFrame(int bodyPid) {
-        this(new MappingQuery(bodyPid));
+        memory = new ProgramMemory(bodyPid);
     }
 
     /** Creates a builder for the calls of the process that a query concerns. */

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.platform.Vma;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Accesses the memory of a process with the rights that the kernel has during a system call of this process. Each
@@ -12,9 +13,15 @@ public final class ProgramMemory {
     private static final long PAGE = 4096;
 
     private final int pid;
-    private final MappingQuery mappings;
+    private final @Nullable MappingQuery mappings;
     private final RemoteMemory memory = new RemoteMemory();
     private final NativeMemory testByte = new NativeMemory(1);
+
+    /** Creates the access to a process without a query. {@link #isWritable} then always tests by writing. */
+    public ProgramMemory(int pid) {
+        this.pid = pid;
+        mappings = null;
+    }
 
     /** Creates the access to the process that a query concerns. Several instances may share the query. */
     public ProgramMemory(MappingQuery mappings) {
@@ -73,7 +80,8 @@ public final class ProgramMemory {
      * writable if it lacks PROT_READ.
      */
     public boolean isWritable(long address, long length) {
-        boolean permitted = switch (mappings.ask(address, length)) {
+        MappingQuery.Answer answer = mappings == null ? MappingQuery.Answer.UNKNOWN : mappings.ask(address, length);
+        boolean permitted = switch (answer) {
             case WRITABLE -> true;
             case NOT_WRITABLE -> false;
             case UNKNOWN -> areOuterPagesWritable(address, length);

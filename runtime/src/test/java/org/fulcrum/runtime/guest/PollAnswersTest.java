@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.fulcrum.runtime.abi.Errno;
-import org.fulcrum.runtime.linux.MappingQuery;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.ProgramMemory;
 import org.junit.jupiter.api.Test;
@@ -16,8 +15,8 @@ class PollAnswersTest {
     private static final int POLLIN = 1;
     private static final int POLLOUT = 4;
 
-    private final PollAnswers answers = new PollAnswers(
-            new ProgramMemory(new MappingQuery((int) ProcessHandle.current().pid())));
+    private final PollAnswers answers =
+            new PollAnswers(new ProgramMemory((int) ProcessHandle.current().pid()));
 
     @Test
     void fieldsChangedByAnotherThreadStayUnchanged() {
