@@ -1,25 +1,18 @@
 package org.fulcrum.runtime.linux;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.linux.Injection.Step;
 import org.fulcrum.runtime.linux.TraceeDescriptors.Pair;
-import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.ProcessImage;
-import org.fulcrum.runtime.platform.SharedObject;
-import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.Vma;
 
 /**
@@ -28,38 +21,10 @@ import org.fulcrum.runtime.platform.Vma;
  * parasite, the runtime's code in the process. The deputy's memory is empty, and no tracer is attached.
  */
 public final class DeputyParking {
-    /** Frees pages even if they are locked (kernel 5.18, madvise(2)). */
-    private static final int MADV_DONTNEED_LOCKED = 24;
-
-    /** Frees pages of shared memory. Fails if the mapping is locked (madvise(2)). */
-    private static final int MADV_REMOVE = 9;
-
-    /** FALLOC_FL_KEEP_SIZE and FALLOC_FL_PUNCH_HOLE (fallocate(2)). */
-    private static final int PUNCH_HOLE = 0x1 | 0x2;
-
-    private static final long PAGE_BYTES = 4096;
-
-    /** Indexes of arg_start and env_end in {@link ProcFs#stat} (proc_pid_stat(5)). */
-    private static final int ARG_START_INDEX = 45;
-
-    private static final int ENV_END_INDEX = 48;
     private static final long SA_RESTORER = 0x0400_0000L;
-    private static final int NOFILE_FALLBACK = 1024;
     private static final int POLLIN = 1;
     private static final int MSG_DONTWAIT = 0x40;
     private static final long LISTENER_TIMEOUT_NANOS = 5_000_000_000L;
-
-    /**
-     * Descriptor numbers from here on stay free for direct connections between processes (docs/messages.md, "The
-     * express lane").
-     */
-    private static final int FIRST_RESERVED_DESCRIPTOR = 15_360;
-
-    /** Descriptor numbers that stay free below the process's limit, for mirrors of threads that are created later. */
-    private static final int SPARE_DESCRIPTORS = 8 + ParasiteLayout.SPARE_SLOTS;
-
-    /** Divisor for the part of the descriptor table that stays free for threads created later: 1/8 of the table. */
-    private static final int SPARE_DIVISOR = 8;
 
     private DeputyParking() {}
 
@@ -135,10 +100,10 @@ public final class DeputyParking {
         Resources resources = reserve(process);
         List<Integer> tids = process.threads();
         tids.forEach(tid -> ThreadRebuild.unregisterSequence(process, tid));
-        image.threads().forEach(t -> removeTravellingSignals(process, t));
+        image.threads().forEach(t -> SignalRemoval.removeTravellingSignals(process, t));
         new ThreadTimers(process).disarm();
         process.stash().clear(); // its signals are in the image or in the signal log
-        freeMemory(process);
+        freeMemory(process, process.mappingsWithFlags());
         long scratch = process.injection().scratch();
         HomecomingRoom.restoreSlots(process, scratch + ParasiteLayout.regionBytes(image.scratchSlots()));
         Mirrors mirrors = new Mirrors(process.pid(), scratch, image.scratchSlots());
@@ -166,7 +131,7 @@ public final class DeputyParking {
      */
     static Resources reserve(TracedProcess process) {
         int count = process.threads().size() + 1;
-        int minDescriptor = minDescriptor(process.pid(), count);
+        int minDescriptor = DescriptorNumbers.minDescriptor(process.pid(), count);
         List<Pair> pairs = process.descriptors().pairs(count, minDescriptor);
         try {
             return new Resources(minDescriptor, pairs, ThreadRebuild.createThread(process));
@@ -213,28 +178,11 @@ public final class DeputyParking {
     /**
      * Frees the deputy's memory, because the body has the current contents. Also installs the handler of the signal
      * that cancels a mirror's blocked call.
+     *
+     * @param mappings current mappings of the process, with their flags
      */
-    static void freeMemory(TracedProcess process) {
-        List<Step> steps = new ArrayList<>();
-        long[] argumentPages = argumentPages(process.pid());
-        List<Vma> mappings = process.mappingsWithFlags();
-        Set<Vma> objects = SharedObject.allMappings(SharedObject.of(mappings));
-        for (Vma v : mappings) {
-            if (objects.contains(v)) {
-                steps.add(Step.tolerant("munmap", Nr.MUNMAP, v.start(), v.length())); // recreated at homecoming
-            } else if (!v.kernelOwned() && !v.shared() && !SealedPages.isUnchangeable(v)) {
-                addFreeStep(steps, v.start(), Math.clamp(argumentPages[0], v.start(), v.end()));
-                addFreeStep(steps, Math.clamp(argumentPages[1], v.start(), v.end()), v.end());
-            } else if (v.sharedMemory() && !v.javaCounters()) {
-                // Otherwise a page that the program frees while it is away would reappear after its homecoming.
-                steps.add(Step.tolerant("munlock", Nr.MUNLOCK, v.start(), v.length()));
-                steps.add(Step.tolerant("madvise", Nr.MADVISE, v.start(), v.length(), MADV_REMOVE));
-            }
-        }
-        for (OpenMemory open : MemoryDescriptors.of(process.pid(), mappings)) {
-            int descriptor = open.descriptors().getFirst();
-            steps.add(Step.tolerant("fallocate", Nr.FALLOCATE, descriptor, PUNCH_HOLE, 0, open.bytes()));
-        }
+    static void freeMemory(TracedProcess process, List<Vma> mappings) {
+        List<Step> steps = new ArrayList<>(DeputyMemory.freeSteps(process.pid(), mappings));
         Injection.Payload payload = process.injection().new Payload();
         long scratch = process.injection().scratch();
         ByteBuffer action = ByteBuffer.allocate(ProcessImage.SIGACTION_BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -247,66 +195,6 @@ public final class DeputyParking {
         steps.addAll(SettingsCalls.disarmSteps(payload));
         payload.write();
         process.batch(process.leader(), steps);
-    }
-
-    private static void addFreeStep(List<Step> steps, long from, long to) {
-        if (from < to) {
-            steps.add(Step.tolerant("madvise", Nr.MADVISE, from, to - from, MADV_DONTNEED_LOCKED));
-        }
-    }
-
-    /**
-     * Returns the bounds of the pages with the program's arguments and environment. The deputy keeps these pages,
-     * because tools at home read them (ps(1), pgrep(1)).
-     */
-    private static long[] argumentPages(int pid) {
-        try {
-            String[] stat = ProcFs.stat(pid);
-            long from = Long.parseUnsignedLong(stat[ARG_START_INDEX]) & -PAGE_BYTES;
-            long to = Long.parseUnsignedLong(stat[ENV_END_INDEX]) + PAGE_BYTES - 1 & -PAGE_BYTES;
-            return new long[] {from, to};
-        } catch (IOException ended) {
-            return new long[2];
-        }
-    }
-
-    /**
-     * Returns the lowest number for the runtime's descriptors in a process. The number is chosen so that the process's
-     * descriptor table grows as little as possible. The kernel never shrinks this table, and select(2) ignores
-     * descriptors beyond its end. The program could therefore notice a larger table even after its return.
-     *
-     * @param count number of descriptors that are needed now
-     */
-    static int minDescriptor(int pid, int count) {
-        int highest = highestMinDescriptor(pid, count);
-        int size = ProcFs.status(pid, "FDSize").map(Integer::parseInt).orElse(highest);
-        if (size >= highest + count) {
-            return highest;
-        }
-        int[] open = RuntimeSockets.allDescriptors(pid);
-        for (; size < highest; size *= 2) {
-            int candidate = size - count - size / SPARE_DIVISOR;
-            int from = candidate;
-            int to = size;
-            long used = Arrays.stream(open).filter(fd -> fd >= from && fd < to).count();
-            if (candidate >= Math.max(3, 2 * open.length) && to - from - used >= count) {
-                return candidate;
-            }
-        }
-        return highest;
-    }
-
-    /** Returns the highest possible number that leaves room for the mirrors of threads created later. */
-    private static int highestMinDescriptor(int pid, int count) {
-        int limit = ProcFs.text(pid, "limits")
-                .flatMap(t ->
-                        t.lines().filter(l -> l.startsWith("Max open files")).findFirst())
-                .map(l -> l.substring(26).strip().split(" +")[0])
-                .filter(w -> !w.equals("unlimited"))
-                .map(Long::parseLong)
-                .map(l -> (int) Math.min(l, FIRST_RESERVED_DESCRIPTOR))
-                .orElse(NOFILE_FALLBACK);
-        return Math.max(3, limit - count - SPARE_DESCRIPTORS);
     }
 
     /** Turns a thread into the mirror of a slot. The slot's control block must be written already. */
@@ -354,61 +242,10 @@ public final class DeputyParking {
         process.adoptScratch(image.scratchBase(), image.scratchSlots());
         process.threads().forEach(process::blockSignals);
         endListener(process, deputy);
-        process.threads().forEach(tid -> removeRuntimeSignals(process, tid));
+        process.threads().forEach(tid -> SignalRemoval.removeRuntimeSignals(process, tid));
         deputy.runtimeDescriptors().keySet().forEach(process.descriptors()::close);
         deputy.close();
         return process;
-    }
-
-    /**
-     * Removes pending signals from a thread's own queue, because they travel with the image. The capture has only read
-     * them. A signal that is in the image but not in the queue is skipped: it was caught, or a runtime that died has
-     * removed it. Each removal takes a signal of this thread, because the kernel takes the thread's own signals before
-     * those of the process (kernel/signal.c, dequeue_signal).
-     */
-    private static void removeTravellingSignals(TracedProcess process, ThreadImage thread) {
-        List<byte[]> pending = process.ptrace().pendingSignals(process.hostTid(thread.tid()), false);
-        for (byte[] travelling : thread.pending()) {
-            Optional<byte[]> match = pending.stream()
-                    .filter(info -> Arrays.equals(info, travelling))
-                    .findFirst();
-            if (match.isPresent()) {
-                pending.remove(match.get());
-                removeSignal(process, thread.tid(), Signals.bit(SignalInfo.signal(travelling)));
-            }
-        }
-    }
-
-    /**
-     * Removes signals from a thread's queue that must not reach the program. These are cancel signals that arrived too
-     * late, and SIGPIPE or SIGXFSZ from calls that the mirror made for the body. The body has already received its own
-     * SIGPIPE or SIGXFSZ.
-     */
-    private static void removeRuntimeSignals(TracedProcess process, int tid) {
-        long pending = ProcFs.statusMask(process.hostTid(tid), "SigPnd");
-        for (int signal : new int[] {Signals.SIGPIPE, Signals.SIGXFSZ}) {
-            if ((pending & Signals.bit(signal)) != 0) {
-                removeSignal(process, tid, Signals.bit(signal));
-            }
-        }
-        while (removeSignal(process, tid, Signals.bit(Signals.CANCEL)) > 0) {
-            // repeat until no cancel signal is pending
-        }
-    }
-
-    /**
-     * Removes one signal of a set from a thread's queue. Returns the signal's number, or a negative errno if none is
-     * pending.
-     */
-    static long removeSignal(TracedProcess process, int tid, long signals) {
-        Injection.Payload payload = process.injection().new Payload();
-        long set = payload.add(ByteBuffer.allocate(8)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(signals)
-                .array());
-        long zeroTimeout = payload.reserve(16);
-        payload.write();
-        return process.call(tid, Nr.RT_SIGTIMEDWAIT, set, 0, zeroTimeout, 8);
     }
 
     /**

@@ -68,7 +68,8 @@ public final class DeputyRecovery {
         replaceParasite();
         List<Integer> tids = process.threads();
         process.forgetStopRegisters();
-        DeputyParking.freeMemory(process); // an interrupted homecoming may have filled the memory
+        // An interrupted homecoming may have filled the memory.
+        DeputyParking.freeMemory(process, process.mappingsWithFlags());
         List<Integer> oldSockets = new ArrayList<>();
         tids.forEach(tid -> oldSockets.add(
                 mirrors.controlBlocks().read(slots.getOrDefault(tid, 0)).socket()));

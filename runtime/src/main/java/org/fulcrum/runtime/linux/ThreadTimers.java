@@ -210,7 +210,7 @@ final class ThreadTimers {
             int tid = process.homeTid(t.tid());
             process.ptrace().pendingSignals(t.tid(), false).stream()
                     .filter(info -> SignalInfo.timerId(info) == t.id())
-                    .forEach(info -> DeputyParking.removeSignal(process, tid, Signals.bit(SignalInfo.signal(info))));
+                    .forEach(info -> SignalRemoval.removeSignal(process, tid, Signals.bit(SignalInfo.signal(info))));
         }
     }
 

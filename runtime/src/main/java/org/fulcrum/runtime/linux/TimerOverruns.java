@@ -72,7 +72,7 @@ public final class TimerOverruns {
         int signal = SignalInfo.signal(info);
         Optional<byte[]> pending = pendingSignal(timer, signal);
         if (pending.isPresent()
-                && DeputyParking.removeSignal(process, process.courier(), Signals.bit(signal)) == signal) {
+                && SignalRemoval.removeSignal(process, process.courier(), Signals.bit(signal)) == signal) {
             byte[] merged = SignalInfo.mergeOverruns(pending.get(), info);
             timers.put(timer, new Counts(SignalInfo.overrun(merged), counts.previous()));
             return merged;
