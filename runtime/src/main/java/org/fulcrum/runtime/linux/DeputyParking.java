@@ -103,7 +103,8 @@ public final class DeputyParking {
         image.threads().forEach(t -> SignalRemoval.removeTravellingSignals(process, t));
         new ThreadTimers(process).disarm();
         process.stash().clear(); // its signals are in the image or in the signal log
-        freeMemory(process, process.mappingsWithFlags());
+        // Reading the flags again is slow. But after a failed homecoming or a crash, the image has other mappings.
+        freeMemory(process, process.hasAdoptedScratch() ? process.mappingsWithFlags() : image.mappings());
         long scratch = process.injection().scratch();
         HomecomingRoom.restoreSlots(process, scratch + ParasiteLayout.regionBytes(image.scratchSlots()));
         Mirrors mirrors = new Mirrors(process.pid(), scratch, image.scratchSlots());

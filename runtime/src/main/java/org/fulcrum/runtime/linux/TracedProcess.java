@@ -248,6 +248,7 @@ public final class TracedProcess {
     }
 
     private long scratchBytes;
+    private boolean adoptedScratch;
     private @Nullable Vdso vdso;
 
     /** Returns the vdso of the process. It is searched only once, because the program cannot move it while stopped. */
@@ -312,6 +313,12 @@ public final class TracedProcess {
     public void adoptScratch(long base, int slots) {
         scratchBytes = ParasiteLayout.regionBytes(slots);
         injection.useScratch(base);
+        adoptedScratch = true;
+    }
+
+    /** Returns whether the scratch region existed before this tracer attached, as in a deputy. */
+    boolean hasAdoptedScratch() {
+        return adoptedScratch;
     }
 
     /** Unmaps all but the first slots of the scratch region. No thread may run the parasite's loops afterwards. */
