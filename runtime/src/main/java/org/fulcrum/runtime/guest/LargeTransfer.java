@@ -2,6 +2,7 @@ package org.fulcrum.runtime.guest;
 
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.TransferRules;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /**
@@ -14,7 +15,6 @@ final class LargeTransfer {
     /** Maximum size of one read or write on Linux, in bytes (read(2), NOTES). */
     static final long MAX_TRANSFER_BYTES = 0x7fff_f000L;
 
-    private static final int MSG_PEEK = 2;
     private static final int MSG_TRUNC = 0x20;
     private static final int MSG_WAITALL = 0x100;
 
@@ -69,7 +69,8 @@ final class LargeTransfer {
         return switch (nr) {
             case Nr.PREAD64, Nr.PWRITE64 -> fourth + requestedBytes >= 0; // the kernel rejects an offset that overflows
             case Nr.SENDTO -> ((int) fourth & ~FLAGS_FOR_EACH_PART) == 0;
-            case Nr.RECVFROM -> (fourth & MSG_WAITALL) == 0 || (fourth & (MSG_PEEK | MSG_TRUNC)) == 0;
+            case Nr.RECVFROM ->
+                !TransferRules.waitsForAll(fourth) || !TransferRules.peeks(nr, arguments) && (fourth & MSG_TRUNC) == 0;
             default -> true;
         };
     }
@@ -105,8 +106,8 @@ final class LargeTransfer {
     private boolean mayContinue(int flags) {
         return switch (nr) {
             case Nr.READ, Nr.PREAD64 -> (flags & CallLayout.FILLS_BUFFERS) != 0;
-            case Nr.RECVFROM -> (firstArguments[3] & MSG_WAITALL) != 0;
-            default -> true;
+            case Nr.PWRITE64 -> true;
+            default -> TransferRules.transfersAllBytes(nr, firstArguments);
         };
     }
 

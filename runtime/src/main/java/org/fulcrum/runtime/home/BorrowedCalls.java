@@ -3,6 +3,7 @@ package org.fulcrum.runtime.home;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.TransferRules;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
 import org.fulcrum.runtime.linux.Descriptors;
 import org.fulcrum.runtime.linux.Kernel;
@@ -150,7 +151,7 @@ final class BorrowedCalls implements AutoCloseable {
         DescriptorCopy b = descriptors.get((int) call.argument(0));
         // For a file, the stored value is the file position. The same may be true if the descriptor is unknown.
         boolean file = b == null || b.type() == BorrowedDescriptors.Type.REGULAR_FILE;
-        return file || !MirrorCalls.transfersAllBytes(call) ? 0 : results.positionBefore(call);
+        return file || !TransferRules.transfersAllBytes(call.nr(), call.arguments()) ? 0 : results.positionBefore(call);
     }
 
     /**

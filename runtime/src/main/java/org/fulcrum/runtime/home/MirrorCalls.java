@@ -8,6 +8,7 @@ import java.util.Map;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.abi.TransferRules;
 import org.fulcrum.runtime.linux.AwaitedAmount;
 import org.fulcrum.runtime.linux.FileKinds;
 import org.fulcrum.runtime.linux.Mirrors;
@@ -23,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class MirrorCalls {
     private static final long BUFFER_ALIGNMENT = 64;
     private static final int MSG_NOSIGNAL = 0x4000;
-    private static final int MSG_PEEK = 2;
-    private static final int MSG_WAITALL = 0x100;
     private static final int MIN_PART_BYTES = 1 << 20;
     private static final int GETALL = 13;
     private static final int IPC_STAT = 2;
@@ -117,11 +116,11 @@ final class MirrorCalls {
         if (last != null && last.sequence() == call.sequence() && last.result() != -Errno.EINTR && !sizeQueried) {
             long done = written + last.result();
             if (last.result() > 0
-                    && transfersAllBytes(call)
+                    && TransferRules.transfersAllBytes(call.nr(), call.arguments())
                     && done < call.argument(2)
                     && (call.nr() != Nr.RECVFROM || awaitsAll(call))) {
                 // This runtime interrupted the mirror when it took over the deputy. The remaining bytes must follow.
-                long skipped = call.nr() == Nr.RECVFROM && (call.argument(3) & MSG_PEEK) != 0 ? 0 : done;
+                long skipped = TransferRules.peeks(call.nr(), call.arguments()) ? 0 : done;
                 start(call, skipped);
                 if (executing(call)) {
                     results.begin(call, skipped); // stores the progress for the next runtime
@@ -139,15 +138,6 @@ final class MirrorCalls {
         callsByTid.put(mirror.tid(), p);
         callsBySocket.put(mirror.socket(), p);
         mirrors.send(mirror, call.sequence(), call.nr(), arguments);
-    }
-
-    /** Returns whether a call returns only after all bytes of its buffer are transferred. */
-    static boolean transfersAllBytes(CallRequest call) {
-        return switch (call.nr()) {
-            case Nr.WRITE, Nr.SENDTO -> true;
-            case Nr.RECVFROM -> (call.argument(3) & MSG_WAITALL) != 0;
-            default -> false;
-        };
     }
 
     /**

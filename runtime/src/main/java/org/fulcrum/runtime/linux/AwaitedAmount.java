@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.IntFunction;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.TransferRules;
 
 /**
  * Finds out how many bytes or messages a transfer waits for before it returns. If a call has returned fewer, then it
@@ -15,7 +16,6 @@ public final class AwaitedAmount {
 
     private static final int MSG_OOB = 1;
     private static final int MSG_DONTWAIT = 0x40;
-    private static final int MSG_WAITALL = 0x100;
     private static final int MSG_ERRQUEUE = 0x2000;
     private static final int MSG_WAITFORONE = 0x10000;
     private static final int RWF_NOWAIT = 8;
@@ -86,7 +86,7 @@ public final class AwaitedAmount {
             return 0;
         }
         if (file.isStreamSocket()) {
-            return (flags & MSG_WAITALL) != 0 ? ALL : file.lowWaterMark();
+            return TransferRules.waitsForAll(flags) ? ALL : file.lowWaterMark();
         }
         return file.terminalMinBytes();
     }
