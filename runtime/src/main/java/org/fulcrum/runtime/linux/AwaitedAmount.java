@@ -2,7 +2,9 @@ package org.fulcrum.runtime.linux;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.IntFunction;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.TransferRules;
 
 /**
  * Finds out how many bytes or messages a transfer waits for before it returns. If a call has returned fewer, then it
@@ -14,7 +16,6 @@ public final class AwaitedAmount {
 
     private static final int MSG_OOB = 1;
     private static final int MSG_DONTWAIT = 0x40;
-    private static final int MSG_WAITALL = 0x100;
     private static final int MSG_ERRQUEUE = 0x2000;
     private static final int MSG_WAITFORONE = 0x10000;
     private static final int RWF_NOWAIT = 8;
@@ -26,9 +27,18 @@ public final class AwaitedAmount {
      * After recvmmsg(2), this method also removes the interruption from the socket. The kernel stores it there as an
      * error for the next call (net/socket.c, do_recvmmsg).
      *
-     * @param pid process that has the descriptors of the call
+     * @param pid stopped process that has the descriptors of the call
      */
     public static long ofInterruptedCall(int pid, int nr, long[] arguments) {
+        return of(pid, nr, arguments, fd -> OpenFileCopy.ofStoppedProcess(pid, fd));
+    }
+
+    /** Does the same as {@link #ofInterruptedCall} for a call that a mirror has executed. */
+    public static long ofMirrorCall(Mirrors mirrors, int nr, long[] arguments) {
+        return of(mirrors.pid(), nr, arguments, fd -> OpenFileCopy.ofDeputy(mirrors, fd));
+    }
+
+    private static long of(int pid, int nr, long[] arguments, IntFunction<OpenFileCopy> copyDescriptor) {
         if (!isTransfer(nr)) {
             return 0;
         }
@@ -40,7 +50,7 @@ public final class AwaitedAmount {
         if (FileKinds.isMemoryDevice(path)) {
             return nr == Nr.SPLICE ? 0 : ALL;
         }
-        try (OpenFileCopy file = OpenFileCopy.of(pid, fd)) {
+        try (OpenFileCopy file = copyDescriptor.apply(fd)) {
             return file.isNonBlocking() ? 0 : ofBlockingFile(file, nr, arguments);
         }
     }
@@ -76,7 +86,7 @@ public final class AwaitedAmount {
             return 0;
         }
         if (file.isStreamSocket()) {
-            return (flags & MSG_WAITALL) != 0 ? ALL : file.lowWaterMark();
+            return TransferRules.waitsForAll(flags) ? ALL : file.lowWaterMark();
         }
         return file.terminalMinBytes();
     }
