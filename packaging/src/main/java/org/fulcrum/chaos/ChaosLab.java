@@ -96,10 +96,7 @@ final class ChaosLab implements AutoCloseable {
      * deleted with the lab.
      */
     String logOf(LabNode home, int pid) {
-        String processName = home.name() + ":" + pid;
-        List<String> lines = NodeRuntime.logLines(lab, home.name()).stream()
-                .filter(line -> line.contains(processName + " ") || line.contains(processName + ":"))
-                .toList();
+        List<String> lines = NodeRuntime.logLines(lab, home.name(), pid);
         return lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()).stream()
                 .map(line -> "\n  " + line)
                 .collect(Collectors.joining());

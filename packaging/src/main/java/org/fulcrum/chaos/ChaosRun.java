@@ -11,6 +11,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.regex.Pattern;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.MoveStorm;
+import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.ProgramRun;
 import org.fulcrum.lab.Programs;
 
@@ -120,7 +121,7 @@ final class ChaosRun {
     private boolean wasLostInCall(LabNode home, int pid, Map<String, Integer> killsBefore) {
         return hostOfLost(home, pid).isPresent()
                 && wasKilledSince(home.name(), killsBefore)
-                && chaosLab.logOf(home, pid).contains("it is unknown whether the call was executed");
+                && NodeRuntime.reportsLossInCall(chaosLab.lab(), home.name(), pid);
     }
 
     /** Reads the log, because a home node forgets its lost programs if its runtime is killed. */

@@ -41,6 +41,20 @@ public final class NodeRuntime {
                 .toList();
     }
 
+    /** Returns the log lines of a home node that name one of its processes. */
+    public static List<String> logLines(Lab lab, String node, int pid) {
+        String name = node + ":" + pid;
+        return logLines(lab, node).stream()
+                .filter(line -> line.contains(name + " ") || line.contains(name + ":"))
+                .toList();
+    }
+
+    /** Returns whether a home node has lost a process because its runtime died while it executed a call for it. */
+    public static boolean reportsLossInCall(Lab lab, String node, int pid) {
+        return logLines(lab, node, pid).stream()
+                .anyMatch(line -> line.contains("it is unknown whether the call was executed"));
+    }
+
     private static Stream<String> lines(Path log) {
         try {
             return Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream();

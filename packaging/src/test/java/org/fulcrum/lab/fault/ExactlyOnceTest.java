@@ -2,6 +2,7 @@ package org.fulcrum.lab.fault;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.gson.JsonObject;
 import java.io.BufferedReader;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExactlyOnceTest {
+    private static final int MAX_RUNS = 5;
     private static final int LINES = 200_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -179,18 +181,29 @@ class ExactlyOnceTest {
         assertEquals(0, seq.waitFor());
     }
 
-    /** Ten threads are writing, sending and receiving 512 KiB each when the runtime of their home node is killed. */
+    /**
+     * Ten threads are writing, sending and receiving 512 KiB each when the runtime of their home node is killed. In one
+     * of about 20 runs, the runtime itself is reading a pipe at that moment. The program is then lost by design
+     * (docs/system-calls.md, "Exactly-once execution"), and such a run says nothing about long transfers.
+     */
     @Test
     void longTransfersAreCompletedWhenHomeRuntimeIsKilled() throws IOException {
         Programs.compile(home, "lasting");
-        ProgramRun run = new ProgramRun(lab, home, "lasts", "$UNTIL | $START ../lasting", ProgramRun.Start.RUN);
-        move(run.pid(TIMEOUT));
-        homeRuntime.kill();
-        homeRuntime.awaitEnd();
-        homeRuntime.start("n2", "n3");
-        ProgramRun.Outcome outcome = run.finish();
-        assertEquals("", outcome.errors());
-        assertEquals(0, outcome.status());
+        for (int i = 0; i < MAX_RUNS; i++) {
+            ProgramRun run = new ProgramRun(lab, home, "lasts" + i, "$UNTIL | $START ../lasting", ProgramRun.Start.RUN);
+            int pid = run.pid(TIMEOUT);
+            move(pid);
+            homeRuntime.kill();
+            homeRuntime.awaitEnd();
+            homeRuntime.start("n2", "n3");
+            ProgramRun.Outcome outcome = run.finish();
+            if (!NodeRuntime.reportsLossInCall(lab, "n1", pid)) {
+                assertEquals("", outcome.errors());
+                assertEquals(0, outcome.status());
+                return;
+            }
+        }
+        fail("the program was lost in a call in all " + MAX_RUNS + " runs");
     }
 
     private static String readLine(BufferedReader out) {

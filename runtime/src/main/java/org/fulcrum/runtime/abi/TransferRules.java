@@ -28,10 +28,11 @@ public final class TransferRules {
     }
 
     /**
-     * Returns whether a call is a recvfrom(2) that leaves its bytes in the socket. Such a call cannot continue after a
+     * Returns whether a call is a receive that leaves its bytes in the socket. Such a call cannot continue after a
      * part, because the next call would get the same bytes again.
      */
     public static boolean peeks(int nr, long[] arguments) {
-        return nr == Nr.RECVFROM && (arguments[3] & MSG_PEEK) != 0;
+        return nr == Nr.RECVFROM && (arguments[3] & MSG_PEEK) != 0
+                || nr == Nr.RECVMSG && (arguments[2] & MSG_PEEK) != 0;
     }
 }

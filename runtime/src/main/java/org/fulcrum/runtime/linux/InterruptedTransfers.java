@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.abi.TransferRules;
 
 /**
  * Computes the rest of reads and writes that were interrupted because their thread was stopped. The kernel ends such a
@@ -14,7 +15,6 @@ import org.fulcrum.runtime.abi.Registers;
  * Confined to the tracer thread.
  */
 final class InterruptedTransfers {
-    private static final int MSG_PEEK = 2;
     private static final int SPLICE_F_NONBLOCK = 2;
     private static final long CURRENT_POSITION = -1;
     private static final int VECTOR_BYTES = 16;
@@ -59,7 +59,7 @@ final class InterruptedTransfers {
             // The call has overwritten the size of its control buffer, so a second call would lose control data.
             return Optional.empty();
         }
-        if (isPeek(stopped)) {
+        if (TransferRules.peeks((int) stopped.origRax(), stopped.arguments())) {
             return frames.enter(stopped, stopped); // the bytes are still in the socket, so the whole call is repeated
         }
         long done = stopped.rax();
@@ -80,11 +80,6 @@ final class InterruptedTransfers {
             }
         });
         return rest;
-    }
-
-    private static boolean isPeek(Registers r) {
-        return r.origRax() == Nr.RECVFROM && (r.argument(3) & MSG_PEEK) != 0
-                || r.origRax() == Nr.RECVMSG && (r.argument(2) & MSG_PEEK) != 0;
     }
 
     private static boolean hasFileOffset(Registers r) {
