@@ -14,6 +14,7 @@ import java.util.List;
 final class SelfMovingScript {
     private static final String MOVE = "move ";
     private static final String END = "end of the script";
+    private static final long RETRY_MILLIS = 20;
 
     private static final String PRELUDE = """
             import ctypes, mmap, os, resource, select, signal, sys, tempfile
@@ -53,8 +54,13 @@ final class SelfMovingScript {
         }
     }
 
-    private static void move(LabNode home, int pid, String node) {
+    /** Moves the script. After a homecoming, the script already runs while home still refuses the next move. */
+    private static void move(LabNode home, int pid, String node) throws InterruptedException {
         JsonObject result = home.migrate(pid, node).getAsJsonObject("result");
+        while (result.toString().contains("not-now")) {
+            Thread.sleep(RETRY_MILLIS);
+            result = home.migrate(pid, node).getAsJsonObject("result");
+        }
         assertEquals("moved", result.get("outcome").getAsString(), result::toString);
     }
 }

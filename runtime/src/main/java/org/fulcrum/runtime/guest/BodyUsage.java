@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.UsageReader;
+import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ProcessorClock;
 import org.fulcrum.runtime.platform.ResourceUsage;
@@ -25,6 +26,7 @@ final class BodyUsage {
      */
     private final ResourceUsage earlierUsage;
 
+    private final MemoryPeaks earlierPeaks;
     private final Map<Integer, ResourceUsage> earlierThreadUsage = new ConcurrentHashMap<>();
 
     /** Usage that was last reported to each thread, by the thread's tid on the home node. */
@@ -39,6 +41,7 @@ final class BodyUsage {
         this.body = body;
         this.threads = threads;
         pid = body.localPid();
+        earlierPeaks = carried.peaks();
         earlierUsage = body.tracer().call(() -> carried.total().since(body.usage()));
         threads.forEach((homeTid, hostTid) -> {
             ResourceUsage earlier = carried.thread(homeTid);
@@ -96,11 +99,16 @@ final class BodyUsage {
         return lastReported.merge(homeTid, sum.neverBelow(ResourceUsage.NONE), (last, now) -> sum.neverBelow(last));
     }
 
+    /** Returns the memory peaks of all nodes, given those of this node. */
+    MemoryPeaks peaks(MemoryPeaks local) {
+        return earlierPeaks.max(local);
+    }
+
     /** Returns the usage that travels with the program. All threads of the program must be stopped. */
     ProcessUsage usageForMove() {
         Map<Integer, ResourceUsage> all = new HashMap<>();
         threads.forEach((homeTid, hostTid) -> all.put(homeTid, threadUsage(homeTid)));
-        return new ProcessUsage(body.tracer().call(this::processUsage), all);
+        return new ProcessUsage(body.tracer().call(this::processUsage), all, peaks(UsageReader.peaks(pid)));
     }
 
     private ResourceUsage earlierUsage(int homeTid) {

@@ -94,13 +94,11 @@ final class NotificationLoop {
             arguments[i] = notifications.argument(i);
         }
         if (usageCalls.tryAnswerClock(id, hostTid, nr, arguments)) {
-            // Answered even while the body is being stopped for a move: a thread in the vdso needs the answer, because
-            // it must leave the vdso before the move.
             return;
         }
         // A call that may wait is sent to the home node even now, and cancelled there. So a signal that arrives now
         // finds the call waiting.
-        if (context.residency().isFrozen() && !Capture.mayWait(nr)) {
+        if (context.residency().isFrozen() && !Capture.mayWait(nr) && !UsageCalls.isMadeByVdso(nr)) {
             pendingCalls.postpone(hostTid, id, nr, arguments);
             return;
         }

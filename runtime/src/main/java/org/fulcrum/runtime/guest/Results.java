@@ -153,6 +153,8 @@ final class Results {
             pendingCalls.answerRestart(call.hostTid(), call.notification(), result);
         } else if (call.nr() == Nr.TIMES && result >= 0) {
             usageCalls.answerTimes(call, result);
+        } else if (UsageCalls.isMadeByVdso(call.nr())) {
+            notifications.answer(call.notification(), result); // the tracer thread may be waiting for this answer
         } else if (maySucceedAtHome(call.nr(), result)) {
             context.returnForCall(
                     call.hostTid(), call.notification(), call.rule().name());

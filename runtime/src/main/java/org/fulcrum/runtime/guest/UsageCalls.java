@@ -69,7 +69,15 @@ final class UsageCalls {
     }
 
     /**
-     * Answers a call if it reads a clock. Returns whether the call was answered.
+     * Returns whether the vdso may make a call. Such a call must be answered even while the body is being stopped for a
+     * move, because the thread must leave the vdso before the move.
+     */
+    static boolean isMadeByVdso(int nr) {
+        return nr == Nr.CLOCK_GETTIME || nr == Nr.CLOCK_GETRES;
+    }
+
+    /**
+     * Answers a call if it reads a CPU-time clock of the program. Returns whether the call was answered.
      *
      * @param hostTid tid of the calling thread on this node
      */
@@ -86,8 +94,7 @@ final class UsageCalls {
                 named ? ProcessorClock.ofCode(clock & KIND_MASK).orElse(null) : ProcessorClock.EXACT;
         boolean isOwnClock = named ? threads.hostTidOf(homeTid) != 0 : thread || clock == CLOCK_PROCESS;
         if (processorClock == null || !isOwnClock) {
-            notifications.continueCall(id); // not a CPU-time clock of this process: the kernel answers
-            return true;
+            return false; // other processes and the clocks of devices are at home
         }
         long nanos = thread
                 ? usage.threadNanos(processorClock, homeTid)

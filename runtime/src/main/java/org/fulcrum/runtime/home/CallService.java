@@ -9,6 +9,7 @@ import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.Epoll;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
+import org.fulcrum.runtime.linux.SettingsWatch;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.wire.Frames;
@@ -36,6 +37,7 @@ final class CallService implements AutoCloseable {
     private final Readiness readiness;
     private final SignalfdSignals signalfdSignals;
     private final MappedFiles mappedFiles;
+    private final SettingsWatch settings;
     private long fileSizeLimit;
     private boolean refusalLogged;
 
@@ -43,6 +45,7 @@ final class CallService implements AutoCloseable {
      * Creates the service for one stream.
      *
      * @param files identifies and protects the files that the program maps
+     * @param settings receives the program's own changes to its limits and threads
      * @param epoll waits for the results of mirrors
      * @param calls counts the executed calls
      * @param fileSizeLimit the deputy's RLIMIT_FSIZE, or -1 if there is none
@@ -55,6 +58,7 @@ final class CallService implements AutoCloseable {
             Readiness readiness,
             SignalfdSignals signalfdSignals,
             FileServices files,
+            SettingsWatch settings,
             Epoll epoll,
             AtomicLong calls,
             long fileSizeLimit) {
@@ -63,13 +67,14 @@ final class CallService implements AutoCloseable {
         this.borrowedDescriptors = borrowedDescriptors;
         this.readiness = readiness;
         this.signalfdSignals = signalfdSignals;
+        this.settings = settings;
         this.epoll = epoll;
         this.calls = calls;
         this.fileSizeLimit = fileSizeLimit;
         ownDescriptors = new OwnDescriptors(deputy);
         results = new ResultWriter(stream, deputy.mirrors(), store, readiness, signalfdSignals);
         mappedFiles = new MappedFiles(deputy.mirrors(), files, results);
-        mirrorCalls = new MirrorCalls(deputy.mirrors(), results);
+        mirrorCalls = new MirrorCalls(deputy.mirrors(), results, settings);
         borrowedCalls = new BorrowedCalls(borrowedDescriptors, results, fileSizeLimit);
         borrowedPolls = new BorrowedPolls(borrowedDescriptors, results, readiness);
     }
@@ -210,6 +215,7 @@ final class CallService implements AutoCloseable {
     /** Ends a mirror. */
     void endMirror(Mirror mirror, int code) {
         epoll.remove(mirror.socket());
+        settings.removeThread(mirror.tid());
         deputy.mirrors().end(mirror, code);
     }
 
@@ -234,6 +240,7 @@ final class CallService implements AutoCloseable {
             Mirror made = deputy.mirrors().of((int) tid);
             if (made != null) {
                 epoll.add(made.socket());
+                settings.addThread(made.tid(), parent);
             }
         }
         FrameWriter writer = new FrameWriter(SMALL_FRAME_BYTES);

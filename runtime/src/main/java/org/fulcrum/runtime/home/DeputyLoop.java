@@ -12,6 +12,7 @@ import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.Epoll;
 import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.linux.SettingsWatch;
 import org.fulcrum.runtime.linux.SignalInfo;
 import org.fulcrum.runtime.linux.SignalLog;
 import org.fulcrum.runtime.linux.SpinBudget;
@@ -67,6 +68,7 @@ public final class DeputyLoop {
     private final SignalfdSignals signalfdSignals;
     private final ResultStore store;
     private final FileServices files;
+    private final SettingsWatch settings;
     private final SignalRelay signalRelay;
     private final Thread thread;
     private volatile Link link;
@@ -85,6 +87,7 @@ public final class DeputyLoop {
      * @param fileSizeLimit the deputy's RLIMIT_FSIZE, or -1 if there is none
      * @param store stores the last result of each thread; the loop closes the store when it ends
      * @param files identifies and protects the files that the program maps
+     * @param settings receives the program's own changes to its limits and threads
      */
     public DeputyLoop(
             Deputy deputy,
@@ -94,7 +97,9 @@ public final class DeputyLoop {
             AtomicLong calls,
             long fileSizeLimit,
             ResultStore store,
-            FileServices files) {
+            FileServices files,
+            SettingsWatch settings) {
+        this.settings = settings;
         this.deputy = deputy;
         this.store = store;
         this.files = files;
@@ -134,6 +139,7 @@ public final class DeputyLoop {
                         readiness,
                         signalfdSignals,
                         files,
+                        settings,
                         epoll,
                         calls,
                         fileSizeLimit));

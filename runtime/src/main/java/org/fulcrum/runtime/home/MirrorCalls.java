@@ -14,6 +14,7 @@ import org.fulcrum.runtime.linux.Mirrors;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.SettingsWatch;
 import org.fulcrum.runtime.linux.Signals;
 import org.fulcrum.runtime.linux.SocketTimeouts;
 import org.fulcrum.runtime.platform.CallLayout;
@@ -32,6 +33,7 @@ final class MirrorCalls {
 
     private final Mirrors mirrors;
     private final ResultWriter results;
+    private final SettingsWatch settings;
     private final Map<Integer, MirrorCall> callsByTid = new HashMap<>();
     private final Map<Integer, MirrorCall> callsBySocket = new HashMap<>();
     private final NativeMemory word = new NativeMemory(8);
@@ -63,7 +65,8 @@ final class MirrorCalls {
         }
     }
 
-    MirrorCalls(Mirrors mirrors, ResultWriter results) {
+    MirrorCalls(Mirrors mirrors, ResultWriter results, SettingsWatch settings) {
+        this.settings = settings;
         this.mirrors = mirrors;
         this.results = results;
     }
@@ -138,6 +141,9 @@ final class MirrorCalls {
         }
         callsByTid.put(mirror.tid(), p);
         callsBySocket.put(mirror.socket(), p);
+        if (SettingsWatch.isChangedBy(call.nr(), arguments)) {
+            settings.beginOwnChange(mirror.tid());
+        }
         mirrors.send(mirror, call.sequence(), call.nr(), arguments);
     }
 
@@ -240,7 +246,14 @@ final class MirrorCalls {
             mirrors.send(p.mirror, p.call.sequence(), p.call.nr(), p.arguments);
             return;
         }
+        if (answer > 0 && ThreadListing.isReadBy(p.call, mirrors.pid())) {
+            finishThreadListing(p, (int) answer);
+            return;
+        }
         forget(p);
+        if (SettingsWatch.isChangedBy(p.call.nr(), p.arguments)) {
+            settings.endOwnChange(p.mirror.tid(), p.call.nr(), p.arguments, answer);
+        }
         long result = p.writtenBefore == 0 ? answer : p.writtenBefore + Math.max(0, answer);
         results.begin(p.call, p.writtenBefore);
         for (int i = 0; i < p.call.bufferCount(); i++) {
@@ -273,6 +286,21 @@ final class MirrorCalls {
         } else {
             results.send(p.call.sequence(), result, flags);
         }
+    }
+
+    private void finishThreadListing(MirrorCall p, int bytes) throws IOException {
+        byte[] all = mirrors.memory().read(mirrors.pid(), p.addresses[0], bytes);
+        byte[] entries = ThreadListing.programEntries(p.call.nr(), all, mirrors);
+        forget(p);
+        if (entries.length == 0) { // a result of 0 would mean the end of the directory
+            start(p.call);
+            return;
+        }
+        NativeMemory memory = new NativeMemory(entries.length);
+        memory.put(0, entries, 0, entries.length);
+        results.begin(p.call);
+        results.addOut(memory, entries.length);
+        results.send(p.call.sequence(), entries.length, 0);
     }
 
     /**

@@ -34,6 +34,8 @@ final class OwnFigures {
             "SigBlk",
             "SigIgn",
             "SigCgt",
+            "Cpus_allowed",
+            "Cpus_allowed_list",
             "voluntary_ctxt_switches",
             "nonvoluntary_ctxt_switches");
 

@@ -158,6 +158,7 @@ public final class Body implements AutoCloseable {
             threads.create(courier);
             process.setCourier(courier);
             threads.restoreSignalActions(false);
+            threads.setName();
             threads.restoreKernelState();
             arrival = new ArrivalSettings(process, image);
             new ThreadTimers(process).rebuild(image);

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.platform.ProcessorClock;
@@ -86,6 +87,17 @@ public final class ResourceLimits {
                         .limit(2))
                 .map(ResourceLimits::limit)
                 .toList();
+    }
+
+    /**
+     * Returns whether two results of {@link #all} differ in a limit that the deputy alone does not enforce. These are
+     * the limits of the body, and RLIMIT_FSIZE, because home's runtime writes for a deputy without this limit.
+     */
+    static boolean differAway(List<Long> a, List<Long> b) {
+        return !a.isEmpty()
+                && !b.isEmpty()
+                && IntStream.concat(Arrays.stream(BODY_LIMITS), IntStream.of(RLIMIT_FSIZE))
+                        .anyMatch(r -> !a.subList(2 * r, 2 * r + 2).equals(b.subList(2 * r, 2 * r + 2)));
     }
 
     /** Returns the limit RLIMIT_FSIZE in bytes, or -1 if there is no limit. */

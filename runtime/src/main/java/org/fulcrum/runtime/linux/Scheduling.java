@@ -16,13 +16,16 @@ import org.fulcrum.runtime.platform.ThreadScheduling;
  * Thread-safe.
  */
 public final class Scheduling {
-    private static final int ATTRIBUTES_BYTES = 56;
+    static final int ATTRIBUTES_BYTES = 56;
     private static final int POLICY = 4;
 
     /** SCHED_FIFO, SCHED_RR and SCHED_DEADLINE. */
     private static final Set<Integer> REAL_TIME_POLICIES = Set.of(1, 2, 6);
 
-    private static final int NICE = 16;
+    static final int NICE = 16;
+    private static final int PRIORITY = 20;
+    private static final int RUNTIME = 24;
+    private static final int DEADLINE = 32;
 
     /** Size of a processor mask, in bytes. It covers 8192 processors, the maximum of Linux on x86-64. */
     private static final int PROCESSORS_BYTES = 1024;
@@ -41,6 +44,25 @@ public final class Scheduling {
         long slack =
                 ProcFs.text(tid, SLACK).map(String::strip).map(Long::valueOf).orElse(0L);
         return new ThreadScheduling(attributes, unrestricted ? new byte[0] : processors, slack);
+    }
+
+    /** Returns a view of a struct sched_attr. */
+    static ByteBuffer attributes(byte[] struct) {
+        return ByteBuffer.wrap(struct).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /**
+     * Returns whether two known schedulings differ in the policy or its parameters. Ignores the nice value, and the
+     * runtime, where the kernel reports its own time slice for ordinary threads.
+     */
+    static boolean differInPolicy(ThreadScheduling a, ThreadScheduling b) {
+        return differ(a, b, POLICY, NICE)
+                || differ(a, b, PRIORITY, RUNTIME)
+                || differ(a, b, DEADLINE, ATTRIBUTES_BYTES);
+    }
+
+    private static boolean differ(ThreadScheduling a, ThreadScheduling b, int from, int to) {
+        return !Arrays.equals(a.attributes(), from, to, b.attributes(), from, to);
     }
 
     /** Returns a mask that allows every processor of any node. */
@@ -81,7 +103,7 @@ public final class Scheduling {
      * Returns {@code wanted}, but with the priority of a local thread if {@code wanted} is real-time or below nice 0.
      */
     public static ThreadScheduling limitedTo(int tid, ThreadScheduling wanted) {
-        ByteBuffer attributes = ByteBuffer.wrap(wanted.attributes()).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer attributes = attributes(wanted.attributes());
         boolean raised = attributes.limit() == ATTRIBUTES_BYTES
                 && (REAL_TIME_POLICIES.contains(attributes.getInt(POLICY)) || attributes.getInt(NICE) < 0);
         return raised

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -103,10 +104,19 @@ final class ThreadRebuild {
                 steps.add(Step.of("rt_sigaction", Nr.RT_SIGACTION, signal, at, 0, 8));
             }
         }
-        long name = payload.add((image.name() + "\0").getBytes(java.nio.charset.StandardCharsets.ISO_8859_1));
-        steps.add(Step.of("PR_SET_NAME", Nr.PRCTL, PR_SET_NAME, name));
         payload.write();
         process.batch(process.leader(), steps);
+    }
+
+    /**
+     * Gives a body the name of its program, for tools on the host. The names that the program reads and changes are
+     * those of the mirrors, so a homecoming must not set them.
+     */
+    void setName() {
+        Injection.Payload payload = process.injection().new Payload();
+        long name = payload.add((image.name() + "\0").getBytes(StandardCharsets.ISO_8859_1));
+        payload.write();
+        process.callOrThrow(process.leader(), "PR_SET_NAME", Nr.PRCTL, PR_SET_NAME, name);
     }
 
     /**

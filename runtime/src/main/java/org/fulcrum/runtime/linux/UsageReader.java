@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.Injection.Step;
+import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ProcessorClock;
 import org.fulcrum.runtime.platform.ResourceUsage;
@@ -128,8 +129,18 @@ public final class UsageReader {
                 threadNanos(pid, tid),
                 Long.parseLong(words[STAT_USER]) * TICK_MICROS,
                 Long.parseLong(words[STAT_SYSTEM]) * TICK_MICROS,
-                field(status, "VmHWM:"),
+                field(status, MemoryPeaks.RESIDENT_KEY),
                 counts);
+    }
+
+    /** Returns the memory peaks that this node's kernel has recorded for a process. Thread-safe. */
+    public static MemoryPeaks peaks(int pid) {
+        return peaks(file(pid, pid, "status"));
+    }
+
+    /** Returns the memory peaks in the contents of /proc/PID/status. */
+    public static MemoryPeaks peaks(String status) {
+        return new MemoryPeaks(field(status, MemoryPeaks.VIRTUAL_KEY), field(status, MemoryPeaks.RESIDENT_KEY));
     }
 
     private static long field(String text, String key) {

@@ -15,10 +15,13 @@ import org.fulcrum.runtime.linux.DescriptorTable;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.linux.ReadLeases;
+import org.fulcrum.runtime.linux.UsageReader;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.MissingFiles;
@@ -96,6 +99,7 @@ final class Departure {
         faults.reached(FaultPoint.DEPART_READY);
         DescriptorTable descriptors = frozen.source.descriptors();
         checkDescriptors(descriptors);
+        process.settingsWatch().expectDeparted(image); // must precede run(), which reads the limits for the host
         body.run(process.pid(), descriptors.signalfdMask());
         faults.reached(FaultPoint.DEPART_RUNNING);
         becomeDeputy(frozen.source, image);
@@ -164,18 +168,24 @@ final class Departure {
         }
 
         ProcessImage capture() {
+            MemoryPeaks peaks = UsageReader.peaks(process.pid()); // before the capture maps the scratch region
             ProcessImage image = Mailboxes.imageForMove(process.key(), source.capture(record));
             mailboxes.seal(process.key(), process.uid()); // must happen before the search for changed pages
             captured = new CapturedProcess(image, List.of(), List.of());
             Map<Vma, Long> whole =
                     MissingFiles.wholeMappings(process.pid(), image.mappings(), body.missingFiles(image.mappings()));
             List<PageRun> runs = source.changedPages(image, whole);
-            captured = new CapturedProcess(
-                    image,
-                    runs,
-                    new ArrayList<>(whole.keySet()),
-                    source.usage().plus(source.usedAway(image).orElseGet(process::usedAway)));
+            ProcessUsage usage = source.usage().withPeaks(peaks).plus(usedAway(image));
+            captured = new CapturedProcess(image, runs, new ArrayList<>(whole.keySet()), usage);
             return image;
+        }
+
+        /** Returns the usage on other nodes. An execve(2) removes the program's copy, and also resets the peaks. */
+        private ProcessUsage usedAway(ProcessImage image) {
+            ProcessUsage stored = process.usedAway();
+            return source.usedAway(image)
+                    .map(copy -> copy.withPeaks(stored.peaks()))
+                    .orElseGet(() -> stored.withPeaks(MemoryPeaks.NONE));
         }
 
         void thaw() {

@@ -36,7 +36,8 @@ final class DeputyLoops {
                     process.forwardedCalls(),
                     ResourceLimits.maxFileSize(process.pid()),
                     new ResultStore(results, deputy.mirrors().slots()),
-                    new FileServices(context.hashes(), process::preventWritesTo));
+                    new FileServices(context.hashes(), process::preventWritesTo),
+                    process.settingsWatch());
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "cannot open the stored call results of process " + process.pid() + ": " + e.getMessage(), e);

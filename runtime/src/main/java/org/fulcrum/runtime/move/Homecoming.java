@@ -98,7 +98,8 @@ final class Homecoming {
         process.usedAway(captured.usage().missingIn(target.usage()));
         target.finishMemory(captured.image());
         process.allowWrites(); // the program may open its mapped files for writing as soon as it runs
-        target.resume(captured.image(), process.usedAway(), journal.crashRecord(process, process.epoch() + 1));
+        ProcessImage image = process.settingsWatch().keepChangesIn(captured.image());
+        target.resume(image, process.usedAway(), journal.crashRecord(process, process.epoch() + 1));
         mailboxes.showMailbox(process.key(), process.uid());
         progress.programResumed();
         process.commit(null);

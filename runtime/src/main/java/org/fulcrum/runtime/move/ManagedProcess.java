@@ -15,6 +15,7 @@ import org.fulcrum.runtime.linux.Privileges;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.ReadLeases;
 import org.fulcrum.runtime.linux.ResourceLimits;
+import org.fulcrum.runtime.linux.SettingsWatch;
 import org.fulcrum.runtime.linux.ThreadSignals;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -25,12 +26,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A managed process whose home is this node. Thread-safe: the object's own lock guards its fields. */
 final class ManagedProcess {
+    /** Time after which a homecoming for changed settings is requested again, in nanoseconds. */
+    private static final long SETTINGS_RETRY_NANOS = 10_000_000_000L;
+
     private final ProcessKey key;
     private final long startTicks;
     private final int uid;
     private final int gid;
     private final ResidencyMachine residency;
     private final AtomicLong forwardedCalls = new AtomicLong();
+    private final SettingsWatch settingsWatch;
+    private long nextSettingsCheckNanos = System.nanoTime();
     private long countedCalls;
     private int moves;
     private int homecomings;
@@ -93,6 +99,7 @@ final class ManagedProcess {
         this.gid = gid;
         this.residency = residency;
         this.terms = terms;
+        settingsWatch = new SettingsWatch(key.pid());
     }
 
     ProcessKey key() {
@@ -113,6 +120,11 @@ final class ManagedProcess {
 
     AtomicLong forwardedCalls() {
         return forwardedCalls;
+    }
+
+    /** Returns the watch of the deputy's settings. The watch has a meaning only while the process is away. */
+    SettingsWatch settingsWatch() {
+        return settingsWatch;
     }
 
     /** Returns the number of calls that were forwarded since the previous call of this method. */
@@ -166,6 +178,7 @@ final class ManagedProcess {
      */
     synchronized void commit(@Nullable Away next) {
         residency.commit();
+        nextSettingsCheckNanos = System.nanoTime();
         setAway(next);
     }
 
@@ -191,11 +204,28 @@ final class ManagedProcess {
 
     /**
      * Brings the process home if necessary. The reasons are a waiting signal for one of its threads, or another process
-     * that waits to write a mapped file.
+     * that waits to write a mapped file or has changed the deputy's settings.
      */
     void bringHomeIfNeeded() {
         bringHomeForWriter();
         bringHomeForSignal();
+        bringHomeForSettings();
+    }
+
+    private void bringHomeForSettings() {
+        Away current;
+        synchronized (this) {
+            current = away;
+            // No check during a move: a homecoming itself changes the deputy's limits.
+            if (current == null
+                    || residency.state() != ResidencyMachine.State.AWAY
+                    || System.nanoTime() - nextSettingsCheckNanos < 0
+                    || !settingsWatch.findsChange()) {
+                return;
+            }
+            nextSettingsCheckNanos = System.nanoTime() + SETTINGS_RETRY_NANOS;
+        }
+        current.link().control(Frames.NEED_HOME, 0, Wire.text("its limits or its scheduling were changed at home"));
     }
 
     private void bringHomeForSignal() {

@@ -142,6 +142,7 @@ final class Recovery {
         link.readByLoop(true);
         Journal.AwayLocation parked = location.withStage(Stage.PARKED);
         journal.recordAway(process, entry.epoch(), entry.image(), parked);
+        process.settingsWatch().expectCurrent(deputy.mirrors().all().keySet());
         DeputyLoop loop = DeputyLoops.create(process, deputy, link, context, location.stage() == Stage.PARKING);
         ManagedProcess.Away away = new ManagedProcess.Away(deputy, loop, link, entry.image(), parked);
         process.setAway(away);

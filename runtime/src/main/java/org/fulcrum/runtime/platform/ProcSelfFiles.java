@@ -4,8 +4,8 @@ import java.util.Set;
 
 /**
  * Files of /proc that would describe the deputy instead of the program if they were read at home. The program's memory,
- * counters and thread states are in the body. The deputy's list of descriptors also contains descriptors that the
- * program does not have. All other files of /proc/self are correct at home: command line, environment, single
+ * command line, counters and thread states are in the body. The deputy's list of descriptors also contains descriptors
+ * that the program does not have. All other files of /proc/self are correct at home: thread names, environment, single
  * descriptors, directories, ids, limits, mounts and namespaces (proc(5)).
  */
 public final class ProcSelfFiles {
@@ -15,7 +15,7 @@ public final class ProcSelfFiles {
     private static final String TASK = "task";
 
     /** Files about the process that programs read occasionally. The host provides their content. */
-    private static final Set<String> PROVIDED_BY_HOST = Set.of("schedstat", "stat", "statm", "status");
+    private static final Set<String> PROVIDED_BY_HOST = Set.of("cmdline", "schedstat", "stat", "statm", "status");
 
     /** Files about the process that only the program itself can read. The program returns home to read them. */
     private static final Set<String> READ_AT_HOME = Set.of(

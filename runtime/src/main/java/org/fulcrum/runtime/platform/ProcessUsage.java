@@ -9,14 +9,25 @@ import java.util.stream.Stream;
  *
  * @param total usage of all threads, including ended threads
  * @param threads usage of each thread that has not ended, by its thread id at home
+ * @param peaks max memory of the current program
  */
-public record ProcessUsage(ResourceUsage total, Map<Integer, ResourceUsage> threads) {
+public record ProcessUsage(ResourceUsage total, Map<Integer, ResourceUsage> threads, MemoryPeaks peaks) {
     /** No usage. */
     public static final ProcessUsage NONE = new ProcessUsage(ResourceUsage.NONE, Map.of());
 
     /** Copies the map. */
     public ProcessUsage {
         threads = Map.copyOf(threads);
+    }
+
+    /** Creates a usage whose memory peaks are unknown. */
+    public ProcessUsage(ResourceUsage total, Map<Integer, ResourceUsage> threads) {
+        this(total, threads, MemoryPeaks.NONE);
+    }
+
+    /** Returns a copy with other memory peaks. */
+    public ProcessUsage withPeaks(MemoryPeaks others) {
+        return new ProcessUsage(total, threads, others);
     }
 
     /** Returns the usage of a thread. */
@@ -37,7 +48,7 @@ public record ProcessUsage(ResourceUsage total, Map<Integer, ResourceUsage> thre
     public ProcessUsage plus(ProcessUsage other) {
         Map<Integer, ResourceUsage> sums = new HashMap<>();
         threads.forEach((tid, usage) -> sums.put(tid, usage.plus(other.thread(tid))));
-        return new ProcessUsage(total.plus(other.total), sums);
+        return new ProcessUsage(total.plus(other.total), sums, peaks.max(other.peaks));
     }
 
     /** Returns the part of this usage that {@code counted} does not contain. */
@@ -45,6 +56,6 @@ public record ProcessUsage(ResourceUsage total, Map<Integer, ResourceUsage> thre
         Map<Integer, ResourceUsage> missing = new HashMap<>();
         threads.forEach((tid, usage) ->
                 missing.put(tid, usage.since(counted.thread(tid)).withoutNegatives()));
-        return new ProcessUsage(total.since(counted.total).withoutNegatives(), missing);
+        return new ProcessUsage(total.since(counted.total).withoutNegatives(), missing, peaks);
     }
 }

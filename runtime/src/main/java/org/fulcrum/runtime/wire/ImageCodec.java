@@ -9,6 +9,7 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -35,6 +36,8 @@ public final class ImageCodec {
         usage(w, c.usage().total());
         w.putInt(c.usage().threads().size());
         c.usage().threads().forEach((tid, usage) -> usage(w.putInt(tid), usage));
+        w.putLong(c.usage().peaks().virtualKilobytes())
+                .putLong(c.usage().peaks().residentKilobytes());
         state(w, c);
         w.putInt(c.image().timers().size());
         c.image().timers().forEach(t -> timer(w, t));
@@ -51,6 +54,7 @@ public final class ImageCodec {
         for (int i = Wire.count(r, ResourceUsage.COUNTS * Long.BYTES); i > 0; i--) {
             threads.put(r.int32(), usage(r));
         }
+        MemoryPeaks peaks = new MemoryPeaks(r.int64(), r.int64());
         CapturedProcess c = state(r, true);
         List<ThreadTimer> timers = new ArrayList<>();
         for (int i = Wire.count(r, TIMER_BYTES); i > 0; i--) {
@@ -66,7 +70,7 @@ public final class ImageCodec {
                 c.image().withTimers(timers).withOpenMemory(open).withSettings(settings),
                 c.pageRuns(),
                 c.wholeMappings(),
-                new ProcessUsage(whole, threads));
+                new ProcessUsage(whole, threads, peaks));
     }
 
     /** Decodes a captured process that a host of release 1b1cbce has sent. */

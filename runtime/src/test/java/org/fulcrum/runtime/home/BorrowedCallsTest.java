@@ -28,6 +28,7 @@ import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Kernel;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.NoDeputy;
+import org.fulcrum.runtime.linux.SettingsWatch;
 import org.fulcrum.runtime.linux.StreamSocket;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.wire.Frames;
@@ -164,6 +165,7 @@ class BorrowedCallsTest {
                         readiness,
                         new SignalfdSignals(deputy, readiness, Map.of()),
                         new FileServices(hashes, mapping -> false),
+                        new SettingsWatch(deputy.mirrors().pid()),
                         epoll,
                         new AtomicLong(),
                         -1)) {

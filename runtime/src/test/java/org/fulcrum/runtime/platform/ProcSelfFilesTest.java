@@ -17,6 +17,7 @@ class ProcSelfFilesTest {
             strings = {
                 "/proc/self/maps",
                 "/proc/self//status",
+                "/proc/self/cmdline",
                 "/proc/thread-self/stat",
                 "/proc/4711/smaps",
                 "/proc/self/fd",
@@ -38,7 +39,6 @@ class ProcSelfFilesTest {
                 "/proc/4712/maps",
                 "/proc/self/fd/3",
                 "/proc/self/comm",
-                "/proc/self/cmdline",
                 "/proc/self/task/4712/comm",
                 "/proc/self/task/4711/fd/status",
                 "/proc/self/mountinfo",

@@ -17,6 +17,7 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -78,7 +79,7 @@ class WireTest {
                 image,
                 List.of(new PageRun(0x1000, 0x2000)),
                 List.of(code),
-                new ProcessUsage(used, Map.of(57, used.plus(used))));
+                new ProcessUsage(used, Map.of(57, used.plus(used)), new MemoryPeaks(11, 10)));
     }
 
     @Test
