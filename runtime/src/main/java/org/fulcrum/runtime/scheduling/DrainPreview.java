@@ -2,25 +2,36 @@ package org.fulcrum.runtime.scheduling;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.DrainSteps;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.Reservation;
 
 /** The plan of a drain that operators see before they order the drain. Thread-safe. */
 public final class DrainPreview {
+    /** Max number of targets that are asked per program. */
+    private static final int MAX_ROUNDS = 3;
+
     private final BalanceInputs inputs;
     private final Engine engine;
     private final MoveOrders moves;
     private final DrainTargets targets;
+
+    /** The reason why a program cannot move to its planned target. */
+    private record Blocker(String text, boolean dependsOnTarget) {}
 
     /** Creates the preview for a node. */
     public DrainPreview(BalanceInputs inputs, Engine engine, MoveOrders moves) {
@@ -32,21 +43,40 @@ public final class DrainPreview {
 
     /**
      * Returns where each program would move if the node was drained now. Asks the home node of each program whether the
-     * program can move, and waits for the answers.
+     * program can move, and waits for the answers. If a target refuses a program, the plan is made again with another
+     * target.
      */
     public DrainPlan plan() {
-        DrainSteps drain = targets.select(targets.programsHere(), 0);
+        List<ProcessKey> programs = targets.programsHere();
+        Map<String, Set<String>> failedTargets = new HashMap<>();
+        for (int round = 1; ; round++) {
+            DrainSteps drain = targets.select(programs, 0, failedTargets);
+            List<CompletableFuture<Optional<Blocker>>> answers =
+                    drain.steps().stream().map(this::blocker).toList();
+            boolean hasNewRefusal = false;
+            for (int i = 0; i < answers.size(); i++) {
+                Decision step = drain.steps().get(i);
+                if (answers.get(i).join().filter(Blocker::dependsOnTarget).isPresent()) {
+                    hasNewRefusal |= failedTargets
+                            .computeIfAbsent(step.process(), id -> new HashSet<>())
+                            .add(step.to());
+                }
+            }
+            if (!hasNewRefusal || round == MAX_ROUNDS) {
+                return plan(drain, answers.stream().map(CompletableFuture::join).toList());
+            }
+        }
+    }
+
+    private DrainPlan plan(DrainSteps drain, List<Optional<Blocker>> answers) {
         Map<String, String> commands = commands();
-        List<CompletableFuture<Optional<String>>> answers = drain.steps().stream()
-                .map(step -> blocker(NodeViews.processKey(step.process()), step.to()))
-                .toList();
         List<DrainPlan.Departure> departures = new ArrayList<>();
         List<DrainPlan.BlockedProgram> staying = new ArrayList<>();
         for (int i = 0; i < answers.size(); i++) {
             Decision step = drain.steps().get(i);
             ProcessKey key = NodeViews.processKey(step.process());
             String command = commands.getOrDefault(step.process(), "");
-            Optional<String> reason = answers.get(i).join();
+            Optional<String> reason = answers.get(i).map(Blocker::text);
             if (reason.isPresent()) {
                 staying.add(new DrainPlan.BlockedProgram(key, command, reason.get()));
             } else {
@@ -59,11 +89,18 @@ public final class DrainPreview {
         return new DrainPlan(inputs.self(), departures, staying, deputies(), drain.seconds());
     }
 
-    private CompletableFuture<Optional<String>> blocker(ProcessKey key, String to) {
-        return moves.explain(key, to)
+    private CompletableFuture<Optional<Blocker>> blocker(Decision step) {
+        return moves.explain(NodeViews.processKey(step.process()), step.to())
                 .handle((verdict, failed) -> failed != null
-                        ? Optional.of(NodeDrain.messageOf(failed))
-                        : verdict.possible() ? Optional.empty() : Optional.of(verdict.blockers()));
+                        ? Optional.of(new Blocker(NodeDrain.messageOf(failed), false))
+                        : blocker(verdict));
+    }
+
+    private static Optional<Blocker> blocker(Verdict verdict) {
+        boolean dependsOnTarget = verdict.reasons().stream()
+                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                .noneMatch(Reservation::dependsOnlyOnProcess);
+        return verdict.possible() ? Optional.empty() : Optional.of(new Blocker(verdict.blockers(), dependsOnTarget));
     }
 
     private Map<String, String> commands() {

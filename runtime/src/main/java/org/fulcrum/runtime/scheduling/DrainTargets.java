@@ -2,6 +2,7 @@ package org.fulcrum.runtime.scheduling;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -34,8 +35,12 @@ record DrainTargets(BalanceInputs inputs, Engine engine) {
         return engine.guests().stream().map(Engine.GuestProcess::key);
     }
 
-    /** Plans where programs would move now. Programs without a report are included with an assumed size. */
-    DrainSteps select(List<ProcessKey> programs, int movesInProgress) {
+    /**
+     * Plans where programs would move now. Programs without a report are included with an assumed size.
+     *
+     * @param failedTargets nodes to which a program could not move, by the id of the program
+     */
+    DrainSteps select(List<ProcessKey> programs, int movesInProgress, Map<String, Set<String>> failedTargets) {
         List<MemberTable.Row<NodeReport>> members = inputs.rows().get();
         NodeReport own = NodeViews.reportOf(inputs.self(), members)
                 .orElseThrow(
@@ -53,7 +58,8 @@ record DrainTargets(BalanceInputs inputs, Engine engine) {
                         movesInProgress,
                         inputs.partnerSites().rules(attached),
                         0),
-                inputs.parameters().get());
+                inputs.parameters().get(),
+                failedTargets);
     }
 
     /**

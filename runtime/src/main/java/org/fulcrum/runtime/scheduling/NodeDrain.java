@@ -3,9 +3,11 @@ package org.fulcrum.runtime.scheduling;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
@@ -48,6 +50,10 @@ public final class NodeDrain implements AutoCloseable {
     private final AvailabilityFile file;
     private final Runnable onChange;
     private final Map<ProcessKey, Attempt> attempts = new HashMap<>();
+
+    /** Nodes to which a program could not move, for example because of their processor or kernel; by program id. */
+    private final Map<String, Set<String>> failedTargets = new HashMap<>();
+
     private final Thread thread = Thread.ofPlatform().daemon().name("drainage").unstarted(this::run);
     private volatile NodeAvailability availability;
     private boolean stopping;
@@ -113,6 +119,7 @@ public final class NodeDrain implements AutoCloseable {
         }
         LOG.info(LogEvent.NODE_AVAILABILITY, "{} ordered {}: this node is now {}", by, order, next.describe());
         attempts.values().removeIf(attempt -> !attempt.inProgress);
+        failedTargets.clear();
         setAvailability(next);
         return next;
     }
@@ -209,6 +216,7 @@ public final class NodeDrain implements AutoCloseable {
         }
         List<ProcessKey> programs = programsToMove();
         attempts.keySet().retainAll(programs);
+        failedTargets.keySet().removeIf(id -> !attempts.containsKey(NodeViews.processKey(id)));
         startMoves(programs);
         List<String> stuck = programs.stream()
                 .flatMap(this::failure)
@@ -226,7 +234,7 @@ public final class NodeDrain implements AutoCloseable {
         if (due.isEmpty() || underWay >= MAX_IN_FLIGHT) {
             return;
         }
-        DrainSteps drain = targets.select(due, underWay);
+        DrainSteps drain = targets.select(due, underWay, failedTargets);
         drain.staying().forEach(stay -> endAttempt(newAttempt(NodeViews.processKey(stay.process())), stay.why()));
         drain.steps().stream().limit(MAX_IN_FLIGHT - underWay).forEach(this::startMove);
     }
@@ -261,8 +269,19 @@ public final class NodeDrain implements AutoCloseable {
                     String failure = failed != null ? messageOf(failed) : result.succeeded() ? "" : result.describe();
                     synchronized (this) {
                         endAttempt(attempt, failure);
+                        if (!failure.isEmpty()) {
+                            addFailedTarget(step);
+                        }
                     }
                 });
+    }
+
+    /** A target fails twice only after all others have failed. All targets then get another turn. */
+    private void addFailedTarget(Decision step) {
+        Set<String> failed = failedTargets.computeIfAbsent(step.process(), id -> new HashSet<>());
+        if (!failed.add(step.to())) {
+            failed.retainAll(Set.of(step.to()));
+        }
     }
 
     private void endAttempt(Attempt attempt, String failure) {

@@ -42,6 +42,11 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeDrainTest {
     private static final Reason STOPPED = Reason.blocker("stopped", "it is stopped");
 
+    private static final Reason NO_AVX = Reason.blocker("cpu-features", "the processor lacks avx");
+
+    /** Name of a node whose processor is too old for all programs. Among equal nodes, a plan takes the first name. */
+    private static final String OLD_NODE = "a-old";
+
     private static final long TIMEOUT_MILLIS = 60_000;
 
     @TempDir
@@ -58,12 +63,16 @@ class NodeDrainTest {
         @Override
         public CompletableFuture<MoveResult> move(ProcessKey process, String node, MoveOrder order) {
             targets.add(node);
+            if (node.equals(OLD_NODE)) {
+                return CompletableFuture.completedFuture(new MoveResult.RolledBack(NO_AVX));
+            }
             return startedMoves.computeIfAbsent(process, p -> new CompletableFuture<>());
         }
 
         @Override
         public CompletableFuture<Verdict> explain(ProcessKey process, String node) {
-            List<Reason> reasons = process.pid() == 13 ? List.of(STOPPED) : List.of();
+            List<Reason> reasons =
+                    process.pid() == 13 ? List.of(STOPPED) : node.equals(OLD_NODE) ? List.of(NO_AVX) : List.of();
             return CompletableFuture.completedFuture(Verdict.of(reasons, 0, 0));
         }
     };
@@ -131,6 +140,38 @@ class NodeDrainTest {
         assertEquals(
                 "no node that accepts it has a recent report and enough free memory for its 17 MB",
                 plan.blocked().getFirst().reason());
+    }
+
+    @Test
+    void planChoosesAnotherTargetIfTheBestOneRefuses() {
+        addReport("n1", NodeAvailability.OPEN);
+        addReport(OLD_NODE, NodeAvailability.OPEN);
+        addHomeProcesses(10, 11);
+        DrainPreview preview = new DrainPreview(inputs, engine, moveOrders);
+        assertEquals(
+                List.of(NO_AVX.text(), NO_AVX.text()),
+                preview.plan().blocked().stream()
+                        .map(DrainPlan.BlockedProgram::reason)
+                        .toList());
+        addReport("n2", NodeAvailability.OPEN);
+        assertEquals(
+                List.of("n2", "n2"),
+                preview.plan().departures().stream()
+                        .map(DrainPlan.Departure::to)
+                        .toList());
+    }
+
+    @Test
+    void drainTriesAnotherTargetAfterAFailedMove() throws Exception {
+        addReport("n1", NodeAvailability.OPEN);
+        addReport(OLD_NODE, NodeAvailability.OPEN);
+        addReport("n2", NodeAvailability.OPEN);
+        addHomeProcesses(10);
+        NodeDrain drain = newDrain();
+        drain.start();
+        drain.changeAvailability(Order.DRAIN, "dust", "root@n2");
+        Await.until("the program leaves", () -> startedMoves.size() == 1);
+        assertEquals(Set.of(OLD_NODE, "n2"), targets);
     }
 
     @Test

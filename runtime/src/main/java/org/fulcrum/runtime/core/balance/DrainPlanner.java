@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Plans how a node is emptied. The largest process leaves first. Each process goes to the node where its cost is
@@ -15,10 +17,12 @@ import java.util.Optional;
 public final class DrainPlanner {
     private final DecisionRound round;
     private final Situation situation;
+    private final Map<String, Set<String>> failedTargets;
     private final List<DrainSteps.StayingProcess> staying = new ArrayList<>();
 
-    private DrainPlanner(Situation situation, Parameters parameters) {
+    private DrainPlanner(Situation situation, Parameters parameters, Map<String, Set<String>> failedTargets) {
         this.situation = situation;
+        this.failedTargets = failedTargets;
         round = new DecisionRound(situation, parameters);
     }
 
@@ -27,7 +31,17 @@ public final class DrainPlanner {
      * and for moves in progress do not apply here.
      */
     public static DrainSteps of(Situation situation, Parameters parameters) {
-        return new DrainPlanner(situation, parameters).plan();
+        return of(situation, parameters, Map.of());
+    }
+
+    /**
+     * Returns the plan for a node after moves have failed. A process goes to such a target again only if no other node
+     * accepts the process.
+     *
+     * @param failedTargets nodes to which a process could not move, by the id of the process
+     */
+    public static DrainSteps of(Situation situation, Parameters parameters, Map<String, Set<String>> failedTargets) {
+        return new DrainPlanner(situation, parameters, failedTargets).plan();
     }
 
     private DrainSteps plan() {
@@ -56,8 +70,8 @@ public final class DrainPlanner {
                     process.id(), process.hasValidFigures() ? process.stayReason() : "its measurements are invalid"));
             return;
         }
-        String excluded = last && round.decisions.size() > 0 ? onlyTarget() : "";
-        Optional<MoveCandidate> move = cheapestMove(process, excluded).or(() -> cheapestMove(process, ""));
+        String avoided = last && round.decisions.size() > 0 ? onlyTarget() : "";
+        Optional<MoveCandidate> move = bestMove(process, avoided);
         if (move.isEmpty()) {
             staying.add(new DrainSteps.StayingProcess(
                     process.id(),
@@ -82,11 +96,18 @@ public final class DrainPlanner {
         return round.decisions.stream().allMatch(d -> d.to().equals(first)) ? first : "";
     }
 
-    private Optional<MoveCandidate> cheapestMove(ProcessView process, String excluded) {
+    /** Returns the cheapest move. The node {@code avoided} comes after the others, and failed targets come last. */
+    private Optional<MoveCandidate> bestMove(ProcessView process, String avoided) {
+        Set<String> failed = failedTargets.getOrDefault(process.id(), Set.of());
         return round.candidates.accepting(process, situation.rules(), round.parameters).stream()
-                .filter(k -> !k.node().name().equals(excluded))
                 .map(to -> round.moveCandidate(process, to))
-                .min(Comparator.comparingDouble(MoveCandidate::costThere)
-                        .thenComparing(o -> o.to().node().name()));
+                .min(Comparator.comparing((MoveCandidate move) -> failed.contains(target(move)))
+                        .thenComparing(move -> target(move).equals(avoided))
+                        .thenComparingDouble(MoveCandidate::costThere)
+                        .thenComparing(DrainPlanner::target));
+    }
+
+    private static String target(MoveCandidate move) {
+        return move.to().node().name();
     }
 }
