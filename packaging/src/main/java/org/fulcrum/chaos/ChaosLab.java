@@ -55,7 +55,7 @@ final class ChaosLab implements AutoCloseable {
         homes = Chaos.NODES.stream().filter(n -> !withVm || !n.equals(last)).toList();
         try {
             inParallel(homes(), this::installPrograms);
-            inParallel(Programs.ALL, this::recordExpected);
+            inParallel(programs(), this::recordExpected);
         } catch (InterruptedException | RuntimeException e) {
             lab.close();
             throw e;
@@ -74,6 +74,13 @@ final class ChaosLab implements AutoCloseable {
     List<LabNode> homes() {
         return homes.stream()
                 .map(n -> LabNode.of(lab, n).withTimeout(NODE_TIMEOUT))
+                .toList();
+    }
+
+    /** Returns the programs that can move to all nodes. The kernel of the virtual machine cannot seal memory. */
+    List<Programs.Program> programs() {
+        return Programs.ALL.stream()
+                .filter(p -> !hasVm || !p.name().equals("seals"))
                 .toList();
     }
 

@@ -63,8 +63,9 @@ final class ChaosRun {
     }
 
     private void runPrograms(List<LabNode> homes, Random random) {
+        List<Programs.Program> programs = chaosLab.programs();
         while (needsMoreMoves()) {
-            Programs.Program program = Programs.ALL.get(random.nextInt(Programs.ALL.size()));
+            Programs.Program program = programs.get(random.nextInt(programs.size()));
             LabNode home = homes.get(random.nextInt(homes.size()));
             try {
                 run(home, program, random.nextLong());

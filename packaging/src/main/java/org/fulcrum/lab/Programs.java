@@ -49,6 +49,7 @@ public final class Programs {
             "advised",
             "lasting",
             "keeps",
+            "seals",
             "aliases",
             "spends",
             "ticks");
@@ -95,6 +96,7 @@ public final class Programs {
             new Program("advised", "$UNTIL | $START ../advised", Start.RUN),
             new Program("lasting", "$UNTIL | $START ../lasting", Start.RUN),
             new Program("keeps", "$UNTIL | $START ../keeps", Start.RUN),
+            new Program("seals", "$UNTIL | $START ../seals", Start.RUN),
             new Program("aliases", "$UNTIL | $START ../aliases", Start.RUN),
             new Program("ticks", "$UNTIL | $START ../ticks", Start.RUN),
             new Program("spends", "$UNTIL | $START ../spends threads", Start.RUN),

@@ -39,8 +39,8 @@ class KernelsTest {
             3,
             Map.of(),
             List.of(
-                    "n1: kernel.hide=pagemap-scan sync-wake-up timer-numbers",
-                    "n2: kernel.hide=pagemap-scan sync-wake-up vdso timer-numbers",
+                    "n1: kernel.hide=pagemap-scan sync-wake-up timer-numbers mseal",
+                    "n2: kernel.hide=pagemap-scan sync-wake-up vdso timer-numbers mseal",
                     "n3: kernel.hide=pagemap-scan sync-wake-up wait-killable"));
     private final LabNode home = LabNode.of(lab, "n1");
 
@@ -91,6 +91,30 @@ class KernelsTest {
         JsonObject refused = home.migrate(pid, "n3");
         assertFalse(refused.get("ok").getAsBoolean(), refused::toString);
         assertEquals(0, run.finish().status());
+    }
+
+    /** If the real kernel lacks mseal(2) too, the program has no seals, and must move. */
+    @Test
+    void programWithSealedMemoryDoesNotMoveToNodeWithoutMseal() throws IOException {
+        Process program = lab.startCommand("n1", "fulcrum", "run", "--no-auto", "--", "/usr/bin/python3", "-c", """
+                import ctypes, mmap, os, sys
+                page = mmap.mmap(-1, mmap.PAGESIZE, mmap.MAP_PRIVATE)
+                address = ctypes.byref(ctypes.c_char.from_buffer(page))
+                failed = ctypes.CDLL(None).syscall(462, address, ctypes.c_long(mmap.PAGESIZE), ctypes.c_long(0))
+                print(os.getpid(), "unsealed" if failed else "sealed", flush=True)
+                print(sys.stdin.readline(), end="", flush=True)
+                """);
+        try {
+            String[] words = program.inputReader().readLine().split(" ", -1);
+            boolean isSealed = words[1].equals("sealed");
+            JsonObject answer = home.migrate(Integer.parseInt(words[0]), "n2");
+            assertEquals(!isSealed, answer.get("ok").getAsBoolean(), answer::toString);
+            assertEquals(isSealed, answer.toString().contains("the program has sealed memory"), answer::toString);
+            program.outputWriter().append("still running\n").flush();
+            assertEquals("still running", program.inputReader().readLine());
+        } finally {
+            program.destroy();
+        }
     }
 
     @Test

@@ -1,7 +1,7 @@
 /*
  * Checks that the settings of a program are the same on all nodes: the scheduling of its threads, memory barriers, its
- * memory size in /proc/self, sealed memory, and disabled huge pages. Also checks that no wait ends too early. Repeats
- * the checks for 3 s and until its input ends, and then prints the number of errors.
+ * memory size in /proc/self, and disabled huge pages. Also checks that no wait ends too early. Repeats the checks
+ * for 3 s and until its input ends, and then prints the number of errors.
  */
 #define _GNU_SOURCE
 #include <linux/membarrier.h>
@@ -13,7 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -25,7 +24,6 @@
 #define MEGABYTES 8
 #define WAIT_MILLISECONDS 150
 #define MIN_ROUNDS 60
-#define NR_MSEAL 462 /* since Linux 6.10 */
 
 static atomic_int ended;
 static atomic_int scheduling, barriers, memory, early_waits;
@@ -84,34 +82,9 @@ static long resident(void)
 	return pages;
 }
 
-/* Returns memory that cannot be changed any more, if the kernel can seal memory. */
-static int *seal(size_t bytes, int *is_sealed)
-{
-	int *memory = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-
-	if (memory == MAP_FAILED)
-		exit(1);
-	memory[0] = 1;
-	memory[bytes / sizeof(int) - 1] = 2;
-	*is_sealed = mprotect(memory, bytes, PROT_READ) == 0 && syscall(NR_MSEAL, memory, bytes, 0) == 0;
-	return memory;
-}
-
-static int kernel_can_seal(void *memory)
-{
-	return syscall(NR_MSEAL, memory, 0, 0) == 0; /* seals nothing */
-}
-
-/* Seals do not apply on a host whose kernel lacks them. The program may move to or from such a host between calls. */
-static int has_lost_seal(void *memory, size_t bytes)
-{
-	return kernel_can_seal(memory) && mprotect(memory, bytes, PROT_READ) == 0 && kernel_can_seal(memory);
-}
-
 int main(void)
 {
-	const size_t bytes = 16 << 12;
-	int is_sealed, rounds = 0, unsealed = 0, *sealed = seal(bytes, &is_sealed);
+	int rounds = 0;
 	struct pollfd input = {0, POLLIN, 0};
 	pthread_t threads[THREADS];
 	char *buffer = malloc(MEGABYTES << 20);
@@ -127,14 +100,11 @@ int main(void)
 	do {
 		memory += resident() * sysconf(_SC_PAGESIZE) < MEGABYTES << 20;
 		memory += prctl(PR_GET_THP_DISABLE, 0, 0, 0, 0) != 1;
-		unsealed += sealed[0] != 1 || sealed[bytes / sizeof(int) - 1] != 2;
-		unsealed += is_sealed && has_lost_seal(sealed, bytes);
 		usleep(50000);
 	} while (++rounds < MIN_ROUNDS || poll(&input, 1, 0) == 0 || read(0, &byte, 1) == 1);
 	ended = 1;
 	for (int i = 0; i < THREADS; i++)
 		pthread_join(threads[i], NULL);
-	printf("wrong: %d scheduling, %d barriers, %d memory, %d seals, %d waits\n", scheduling, barriers, memory, unsealed,
-	       early_waits);
-	return scheduling + barriers + memory + unsealed + early_waits != 0;
+	printf("wrong: %d scheduling, %d barriers, %d memory, %d waits\n", scheduling, barriers, memory, early_waits);
+	return scheduling + barriers + memory + early_waits != 0;
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.Injection.Step;
+import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.MappingDiff;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -72,6 +73,11 @@ final class MemoryLayout {
      */
     void createMappings(Optional<BodyFiles> bodyFiles) {
         boolean isNewVessel = bodyFiles.isPresent();
+        // Without its seals, the program could change mappings that its deputy can never change.
+        if (isNewVessel && !sealedMappings().isEmpty() && !KernelFeatures.has(KernelFeature.MSEAL)) {
+            throw new IllegalStateException(
+                    "the program has sealed memory, and the kernel of this node lacks mseal (Linux 6.10)");
+        }
         List<Vma> current = process.mappingsWithFlags();
         List<Vma> existing = current.stream().filter(v -> !v.kernelOwned()).toList();
         Set<Vma> copied = new LinkedHashSet<>(FileCopies.select(missingFiles));
@@ -108,6 +114,12 @@ final class MemoryLayout {
         objects.forEach(new SharedObjects(process, image.openMemory(), !isNewVessel)::map);
         copied.forEach(copies::create); // after the objects, which need certain descriptor numbers
         makeWritable(wanted);
+    }
+
+    private List<Vma> sealedMappings() {
+        return image.mappings().stream()
+                .filter(v -> v.has(VmaFlag.SEALED) && !v.kernelOwned())
+                .toList();
     }
 
     /**
@@ -291,11 +303,8 @@ final class MemoryLayout {
         long at = payload.add(map.array());
         payload.write();
         steps.add(Step.of("PR_SET_MM_MAP", Nr.PRCTL, PR_SET_MM, PR_SET_MM_MAP, at, MM_MAP_BYTES, 0));
-        for (Vma v : image.mappings()) {
-            if (v.has(VmaFlag.SEALED) && !v.kernelOwned()) {
-                steps.add(Step.tolerant("mseal", Nr.MSEAL, v.start(), v.length(), 0));
-            }
-        }
+        // Tolerant, because a program must always be able to come home, also with seals that it has set on a host.
+        sealedMappings().forEach(v -> steps.add(Step.tolerant("mseal", Nr.MSEAL, v.start(), v.length(), 0)));
         steps.addAll(MemoryViews.unmapSteps(image.openMemory()));
         process.batch(process.leader(), steps);
         sealed.close();

@@ -88,16 +88,17 @@ final class Admission {
     }
 
     /**
-     * Returns one reason for each feature that the node's kernel lacks. The reason is a note if moves only become
-     * slower without the feature, and a blocker otherwise.
+     * Returns one reason for each feature that the node's kernel lacks. The reason is a blocker if the node can take no
+     * guests without the feature, and a note otherwise.
      */
     static List<Reason> kernelReasons(String node, List<KernelFeature> lacking) {
         return lacking.stream()
                 .map(f -> {
                     String text = "the kernel of " + node + " lacks " + f.describe();
-                    return f.need() == KernelFeature.Need.FASTER
-                            ? Finding.KERNEL.note(text)
-                            : Finding.KERNEL.blocker(text + "; " + node + " takes no guests");
+                    return switch (f.need()) {
+                        case SOME_GUESTS, FASTER -> Finding.KERNEL.note(text);
+                        case REQUIRED, TO_HOST -> Finding.KERNEL.blocker(text + "; " + node + " takes no guests");
+                    };
                 })
                 .toList();
     }

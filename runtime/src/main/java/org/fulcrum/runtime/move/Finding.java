@@ -5,8 +5,8 @@ import java.util.Set;
 import org.fulcrum.runtime.api.Reason;
 
 /**
- * Findings of the preflight about a program and about the target node. The table "What does not move" in the README
- * contains the same list.
+ * Findings of the preflight about a program and about the target node. The table in docs/what-moves.md contains the
+ * same list.
  */
 enum Finding {
     /** The process is in state T or t (proc_pid_stat(5)). */
@@ -83,7 +83,7 @@ enum Finding {
                     + " processor directly may still use them",
             "nothing: this is only a warning"),
     /**
-     * The node's kernel lacks a feature. This finding is only a note if moves merely become slower without the feature.
+     * The node's kernel lacks a feature. This finding is only a note if the node can take guests without the feature.
      */
     KERNEL(
             "kernel",

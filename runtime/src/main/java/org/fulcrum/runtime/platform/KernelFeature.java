@@ -32,7 +32,9 @@ public enum KernelFeature {
             "timer-numbers",
             "6.15",
             Need.FASTER,
-            "without it, a move creates many temporary timers to restore the number of one timer");
+            "without it, a move creates many temporary timers to restore the number of one timer"),
+    /** The system call {@code mseal(2)}, which forbids further changes to a mapping. */
+    MSEAL("mseal", "6.10", Need.SOME_GUESTS, "without it, the node accepts no programs with sealed memory");
 
     /** Effect of a missing feature. */
     public enum Need {
@@ -40,6 +42,8 @@ public enum KernelFeature {
         REQUIRED,
         /** The node can be a home node, but accepts no guests. */
         TO_HOST,
+        /** The node accepts only guests that do not use the feature. */
+        SOME_GUESTS,
         /** Some operations take longer. */
         FASTER
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.fulcrum.runtime.platform.KernelFeature;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tries all features on the running kernel, which must be Linux 6.7 or later and allow user namespaces. */
+/** Tries all features on the running kernel, which must allow user namespaces. */
 class KernelFeaturesTest {
     @TempDir
     Path directory = Path.of("");
@@ -24,8 +25,23 @@ class KernelFeaturesTest {
     }
 
     @Test
-    void newKernelHasAllFeatures() throws IOException {
-        assertEquals(List.of(), KernelFeatures.probe(Set.of(), NativePrograms.unpack("fulcrum-vessel", directory)));
+    void kernelHasAllFeaturesOfItsRelease() throws IOException {
+        assertEquals(List.of(), unexpectedlyMissing(NativePrograms.unpack("fulcrum-vessel", directory)));
+    }
+
+    /** Returns the missing features, without those of releases after the running kernel. */
+    private static List<KernelFeature> unexpectedlyMissing(Path vessel) {
+        int[] running = release(System.getProperty("os.version"));
+        return KernelFeatures.probe(Set.of(), vessel).stream()
+                .filter(feature -> Arrays.compare(release(feature.since()), running) <= 0)
+                .toList();
+    }
+
+    private static int[] release(String version) {
+        return Arrays.stream(version.split("\\D+", -1))
+                .limit(2)
+                .mapToInt(Integer::parseInt)
+                .toArray();
     }
 
     @Test
@@ -33,13 +49,11 @@ class KernelFeaturesTest {
         Path vessel = NativePrograms.unpack("fulcrum-vessel", directory);
         KernelFeatures.probe(Set.of(KernelFeature.PAGEMAP_SCAN), vessel);
         assertFalse(KernelFeatures.has(KernelFeature.PAGEMAP_SCAN));
-        assertTrue(KernelFeatures.has(KernelFeature.SYNC_WAKE_UP));
+        assertTrue(KernelFeatures.has(KernelFeature.PIDFD_GETFD));
     }
 
     @Test
     void namespacesAreMissingWithoutVesselProgram() {
-        assertEquals(
-                List.of(KernelFeature.NAMESPACES),
-                KernelFeatures.probe(Set.of(), directory.resolve("no-such-program")));
+        assertEquals(List.of(KernelFeature.NAMESPACES), unexpectedlyMissing(directory.resolve("no-such-program")));
     }
 }

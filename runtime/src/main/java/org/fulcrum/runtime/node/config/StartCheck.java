@@ -152,7 +152,7 @@ public final class StartCheck {
         Level level = switch (feature.need()) {
             case REQUIRED -> Level.ERROR;
             case TO_HOST -> Level.WARNING;
-            case FASTER -> Level.NOTE;
+            case SOME_GUESTS, FASTER -> Level.NOTE;
         };
         return level.of(
                 "kernel",
