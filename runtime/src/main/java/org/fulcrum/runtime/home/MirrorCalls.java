@@ -236,11 +236,14 @@ final class MirrorCalls {
             mirrors.send(p.mirror, p.call.sequence(), p.call.nr(), p.arguments);
             return;
         }
+        forget(p);
         if (answer > 0 && ThreadListing.isReadBy(p.call, mirrors.pid())) {
-            finishThreadListing(p, (int) answer);
+            byte[] entries = mirrors.memory().read(mirrors.pid(), p.addresses[0], (int) answer);
+            if (!ThreadListing.answer(p.call, entries, mirrors, results)) {
+                start(p.call);
+            }
             return;
         }
-        forget(p);
         if (SettingsWatch.isChangedBy(p.call.nr(), p.arguments)) {
             settings.endOwnChange(p.mirror.tid(), p.call.nr(), p.arguments, answer);
         }
@@ -274,21 +277,6 @@ final class MirrorCalls {
         } else {
             results.send(p.call.sequence(), result, flags);
         }
-    }
-
-    private void finishThreadListing(MirrorCall p, int bytes) throws IOException {
-        byte[] all = mirrors.memory().read(mirrors.pid(), p.addresses[0], bytes);
-        byte[] entries = ThreadListing.programEntries(p.call.nr(), all, mirrors);
-        forget(p);
-        if (entries.length == 0) { // a result of 0 would mean the end of the directory
-            start(p.call);
-            return;
-        }
-        NativeMemory memory = new NativeMemory(entries.length);
-        memory.put(0, entries, 0, entries.length);
-        results.begin(p.call);
-        results.addOut(memory, entries.length);
-        results.send(p.call.sequence(), entries.length, 0);
     }
 
     /**

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.Mirrors;
+import org.fulcrum.runtime.linux.NativeMemory;
 
 /**
  * Corrects the listing of /proc/self/task (getdents(2)). The deputy has threads that the program does not have: the
@@ -34,8 +35,26 @@ final class ThreadListing {
         }
     }
 
+    /**
+     * Answers a call with the entries of the program's threads among those that the call has read.
+     *
+     * @return false if there are none; the call must then be repeated, because 0 would mean the end of the directory
+     */
+    static boolean answer(CallRequest call, byte[] read, Mirrors mirrors, ResultWriter results) throws IOException {
+        byte[] entries = programEntries(call.nr(), read, mirrors);
+        if (entries.length == 0) {
+            return false;
+        }
+        NativeMemory memory = new NativeMemory(entries.length);
+        memory.put(0, entries, 0, entries.length);
+        results.begin(call);
+        results.addOut(memory, entries.length);
+        results.send(call.sequence(), entries.length, 0);
+        return true;
+    }
+
     /** Returns the entries that call {@code nr} has read, without those of threads that are not mirrors. */
-    static byte[] programEntries(int nr, byte[] entries, Mirrors mirrors) {
+    private static byte[] programEntries(int nr, byte[] entries, Mirrors mirrors) {
         ByteBuffer all = ByteBuffer.wrap(entries).order(ByteOrder.LITTLE_ENDIAN);
         ByteBuffer visible = ByteBuffer.allocate(entries.length);
         int nameOffset = nr == Nr.GETDENTS64 ? NAME_64 : NAME;

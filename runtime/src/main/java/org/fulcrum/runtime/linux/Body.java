@@ -114,6 +114,7 @@ public final class Body implements AutoCloseable {
     /** Creates the memory mappings of the image in the body. */
     public void layOut(ProcessImage image, List<PageRun> runs, List<Vma> missingFiles, BodyFiles files) {
         tracer.run(() -> {
+            process.injectInVdso();
             process.createScratch(image.scratchBase(), SignalRequeue.requiredSlots(image));
             if (!image.settings().hugePages()) { // must come before the body has memory: existing huge pages would stay
                 process.callOrThrow(pid, "PR_SET_THP_DISABLE", Nr.PRCTL, PR_SET_THP_DISABLE, 1, 0, 0, 0);

@@ -94,17 +94,17 @@ public final class DeputyParking {
      * Turns a process into a deputy. All its threads must be held by the tracer; afterwards they run untraced. Must run
      * on the tracer thread.
      *
+     * @param mappings current mappings of the process, with their flags
      * @param signalMasks signals that each signalfd of the process reads, by descriptor
      */
-    static Deputy park(TracedProcess process, ProcessImage image, Map<Integer, Long> signalMasks) {
+    static Deputy park(TracedProcess process, ProcessImage image, List<Vma> mappings, Map<Integer, Long> signalMasks) {
         Resources resources = reserve(process);
         List<Integer> tids = process.threads();
         tids.forEach(tid -> ThreadRebuild.unregisterSequence(process, tid));
         image.threads().forEach(t -> SignalRemoval.removeTravellingSignals(process, t));
         new ThreadTimers(process).disarm();
         process.stash().clear(); // its signals are in the image or in the signal log
-        // Reading the flags again is slow. But after a failed homecoming or a crash, the image has other mappings.
-        freeMemory(process, process.hasAdoptedScratch() ? process.mappingsWithFlags() : image.mappings());
+        freeMemory(process, mappings);
         long scratch = process.injection().scratch();
         HomecomingRoom.restoreSlots(process, scratch + ParasiteLayout.regionBytes(image.scratchSlots()));
         Mirrors mirrors = new Mirrors(process.pid(), scratch, image.scratchSlots());

@@ -57,7 +57,10 @@ public final class DeputyRecovery {
             mirrors.signalLog().countLastSignal();
             RuntimeSockets.of(process.pid()).forEach(process.descriptors()::close);
             return DeputyParking.park(
-                    process, stage == Stage.PARKING ? image : image.threadsOnly(), SignalDescriptors.of(process.pid()));
+                    process,
+                    stage == Stage.PARKING ? image : image.threadsOnly(),
+                    process.mappingsWithFlags(),
+                    SignalDescriptors.of(process.pid()));
         }
         Map<Integer, Integer> slots = new TreeMap<>();
         for (int tid : process.threads()) {

@@ -49,14 +49,8 @@ final class DescriptorNumbers {
 
     /** Returns the highest possible number that leaves room for the mirrors of threads created later. */
     private static int highestMinDescriptor(int pid, int count) {
-        int limit = ProcFs.text(pid, "limits")
-                .flatMap(t ->
-                        t.lines().filter(l -> l.startsWith("Max open files")).findFirst())
-                .map(l -> l.substring(26).strip().split(" +")[0])
-                .filter(w -> !w.equals("unlimited"))
-                .map(Long::parseLong)
-                .map(l -> (int) Math.min(l, FIRST_RESERVED_DESCRIPTOR))
-                .orElse(NOFILE_FALLBACK);
+        long soft = ResourceLimits.soft(pid, ResourceLimits.RLIMIT_NOFILE);
+        int limit = soft < 0 ? NOFILE_FALLBACK : (int) Math.min(soft, FIRST_RESERVED_DESCRIPTOR);
         return Math.max(3, limit - count - SPARE_DESCRIPTORS);
     }
 }

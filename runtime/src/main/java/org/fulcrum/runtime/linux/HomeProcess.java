@@ -133,7 +133,8 @@ public final class HomeProcess implements AutoCloseable {
                 process.createScratch(base, slots);
             } catch (RuntimeException refused) {
                 process.stash().clear(); // the crash record contains these signals
-                detachWithoutScratch(undo, state, record);
+                putBackWithoutScratch(undo, state);
+                release(record);
                 throw refused;
             }
             try {
@@ -220,8 +221,7 @@ public final class HomeProcess implements AutoCloseable {
         ResumeState state = ResumeState.afterCrash(process, undo);
         process.enterWaitingLoop();
         if (process.mappings().stream().noneMatch(v -> v.start() == undo.scratchBase())) {
-            new SignalRequeue(process).putBackWithoutScratch(undo);
-            restoreThreads(state);
+            putBackWithoutScratch(undo, state);
             return;
         }
         process.completeScratch(undo.scratchBase(), undo.scratchSlots());
@@ -245,13 +245,12 @@ public final class HomeProcess implements AutoCloseable {
     }
 
     /**
-     * Resumes the process without a scratch region, which is memory that the runtime maps into the process. A program
+     * Restores the process without a scratch region, which is memory that the runtime maps into the process. A program
      * close to one of its resource limits may get no such region, but must continue.
      */
-    private void detachWithoutScratch(ProcessImage undo, ResumeState state, CrashRecord record) {
+    private void putBackWithoutScratch(ProcessImage undo, ResumeState state) {
         new SignalRequeue(process).putBackWithoutScratch(undo);
         restoreThreads(state);
-        release(record);
     }
 
     /** The state with which the threads resume if the move is cancelled. */
@@ -267,10 +266,19 @@ public final class HomeProcess implements AutoCloseable {
         PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.SEND, runs, progress);
     }
 
-    /** Turns the process into a deputy and detaches the tracer. */
+    /** Turns the captured process into a deputy and detaches the tracer. */
     public Deputy park(ProcessImage image) {
+        return park(image, image.mappings());
+    }
+
+    /** Like {@link #park(ProcessImage)}, after a failed homecoming. The process has other mappings than the image. */
+    public Deputy parkAgain(ProcessImage image) {
+        return park(image, tracer.call(process::mappingsWithFlags));
+    }
+
+    private Deputy park(ProcessImage image, List<Vma> mappings) {
         Map<Integer, Long> signalMasks = descriptors().signalMasks();
-        Deputy deputy = tracer.call(() -> DeputyParking.park(process, image, signalMasks));
+        Deputy deputy = tracer.call(() -> DeputyParking.park(process, image, mappings, signalMasks));
         room.restoreLimits();
         tracer.close();
         return deputy;
@@ -322,7 +330,8 @@ public final class HomeProcess implements AutoCloseable {
         record.saveUndo(undo);
         process.enterWaitingLoop();
         process.stash().clear(); // the crash record contains these signals
-        detachWithoutScratch(undo, state, record);
+        putBackWithoutScratch(undo, state);
+        release(record);
     }
 
     private void detach(ProcessImage image, CrashRecord record) {

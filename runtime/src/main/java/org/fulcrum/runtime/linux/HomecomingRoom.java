@@ -2,7 +2,6 @@ package org.fulcrum.runtime.linux;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -62,8 +61,7 @@ final class HomecomingRoom {
      * may fail. Other signals do not need room.
      */
     private void makeForSignals(List<Long> limits, ProcessImage image) {
-        long waiting = Stream.concat(
-                        image.pending().stream(), image.threads().stream().flatMap(t -> t.pending().stream()))
+        long waiting = image.allPending()
                 .filter(info -> SignalInfo.signal(info) >= FIRST_REAL_TIME_SIGNAL)
                 .count();
         if (waiting == 0) {

@@ -172,11 +172,14 @@ public final class ProcFs {
 
     /** Returns one value of /proc/PID/status, without its name. Empty if there is no such value. */
     public static Optional<String> status(int pid, String key) {
-        return text(pid, "status")
-                .flatMap(s -> s.lines()
-                        .filter(l -> l.startsWith(key + ":"))
-                        .map(l -> l.substring(key.length() + 1).strip())
-                        .findFirst());
+        return text(pid, "status").flatMap(status -> statusValue(status, key));
+    }
+
+    private static Optional<String> statusValue(String status, String key) {
+        return status.lines()
+                .filter(l -> l.startsWith(key + ":"))
+                .map(l -> l.substring(key.length() + 1).strip())
+                .findFirst();
     }
 
     /** Returns whether the kernel may give a process transparent huge pages (PR_SET_THP_DISABLE). */
@@ -186,19 +189,25 @@ public final class ProcFs {
 
     /** Returns a value of /proc/PID/status that is a hexadecimal mask. 0 if there is no such value. */
     public static long statusMask(int pid, String key) {
-        return status(pid, key).map(v -> Long.parseUnsignedLong(v, 16)).orElse(0L);
+        return statusMasks(pid, key)[0];
+    }
+
+    /** Returns several masks as {@link #statusMask} does, but reads the file only once. */
+    static long[] statusMasks(int pid, String... keys) {
+        String status = text(pid, "status").orElse("");
+        return Arrays.stream(keys)
+                .mapToLong(key -> statusValue(status, key)
+                        .map(v -> Long.parseUnsignedLong(v, 16))
+                        .orElse(0L))
+                .toArray();
     }
 
     /**
      * Returns the mask of signals that are pending for a thread or for its whole process. 0 if the thread has ended.
      */
     public static long pendingSignalMask(int tid) {
-        return text(tid, "status")
-                .map(s -> s.lines()
-                        .filter(l -> l.startsWith("SigPnd:") || l.startsWith("ShdPnd:"))
-                        .mapToLong(l -> Long.parseUnsignedLong(l.substring(7).strip(), 16))
-                        .reduce(0, (a, b) -> a | b))
-                .orElse(0L);
+        long[] masks = statusMasks(tid, "SigPnd", "ShdPnd");
+        return masks[0] | masks[1];
     }
 
     /** Returns the words of /proc/PID/stat after the command name. Word 0 is the state, field 3 in proc(5). */

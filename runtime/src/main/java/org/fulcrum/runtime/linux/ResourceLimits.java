@@ -102,8 +102,13 @@ public final class ResourceLimits {
 
     /** Returns the limit RLIMIT_FSIZE in bytes, or -1 if there is no limit. */
     public static long maxFileSize(int pid) {
+        return soft(pid, RLIMIT_FSIZE);
+    }
+
+    /** Returns the soft value of a limit; -1 if there is no limit, or if the process has ended. */
+    static long soft(int pid, int resource) {
         List<Long> limits = all(pid);
-        return limits.isEmpty() ? -1 : limits.get(2 * RLIMIT_FSIZE);
+        return limits.isEmpty() ? UNLIMITED : limits.get(2 * resource);
     }
 
     /**

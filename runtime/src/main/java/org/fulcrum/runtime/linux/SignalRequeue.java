@@ -56,8 +56,7 @@ final class SignalRequeue {
 
     /** Returns the number of slots that a scratch region needs to put back the signals of an image. */
     static int requiredSlots(ProcessImage image) {
-        long signals = image.pending().size()
-                + image.threads().stream().mapToLong(t -> t.pending().size()).sum();
+        long signals = image.allPending().count();
         return ParasiteLayout.BODY_SLOTS + (int) (2 * signals * Ptrace.SIGINFO_BYTES / ParasiteLayout.SLOT_BYTES);
     }
 

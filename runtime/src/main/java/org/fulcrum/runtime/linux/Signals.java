@@ -117,7 +117,8 @@ public final class Signals {
     /** Returns the mask of the signals that have no effect on a process. */
     public static long ignoredBy(int pid) {
         long byDefault = bit(SIGCHLD) | bit(SIGCONT) | bit(SIGURG) | bit(SIGWINCH);
-        return ProcFs.statusMask(pid, "SigIgn") | byDefault & ~ProcFs.statusMask(pid, "SigCgt");
+        long[] ignoredAndCaught = ProcFs.statusMasks(pid, "SigIgn", "SigCgt");
+        return ignoredAndCaught[0] | byDefault & ~ignoredAndCaught[1];
     }
 
     /**

@@ -248,7 +248,6 @@ public final class TracedProcess {
     }
 
     private long scratchBytes;
-    private boolean adoptedScratch;
     private @Nullable Vdso vdso;
 
     /** Returns the vdso of the process. It is searched only once, because the program cannot move it while stopped. */
@@ -265,11 +264,10 @@ public final class TracedProcess {
     }
 
     /**
-     * Maps the scratch region, the runtime's memory in the process, and writes the runtime's code into it. The process
-     * executes the calls for this in its vdso.
+     * Maps the scratch region, the runtime's memory in the process, and writes the runtime's code into it. Must follow
+     * {@link #injectInVdso}.
      */
-    public void createScratch(long base, int slots) {
-        injectInVdso();
+    void createScratch(long base, int slots) {
         scratchBytes = ParasiteLayout.regionBytes(slots);
         int flags = 0x2 | 0x20 | 0x100000 | 0x4000; // PRIVATE, ANONYMOUS, FIXED_NOREPLACE, NORESERVE
         callOrThrow(leader, "mapping the scratch region", Nr.MMAP, base, ParasiteLayout.CODE_BYTES, 3, flags, -1, 0);
@@ -318,12 +316,6 @@ public final class TracedProcess {
     public void adoptScratch(long base, int slots) {
         scratchBytes = ParasiteLayout.regionBytes(slots);
         injection.useScratch(base);
-        adoptedScratch = true;
-    }
-
-    /** Returns whether the scratch region existed before this tracer attached, as in a deputy. */
-    boolean hasAdoptedScratch() {
-        return adoptedScratch;
     }
 
     /** Unmaps all but the first slots of the scratch region. No thread may run the parasite's loops afterwards. */

@@ -152,7 +152,7 @@ final class Homecoming {
     /** Turns the process at home into a deputy again after a failure. The body still has the complete program. */
     private void parkAgain(ManagedProcess.Away away, CapturedProcess captured, HomeProcess target, MoveFailed cause) {
         try {
-            resumeBody(away, captured, target.park(captured.image()));
+            resumeBody(away, captured, target.parkAgain(captured.image()));
         } catch (RuntimeException e) {
             cause.addSuppressed(e);
             target.close();

@@ -213,19 +213,24 @@ final class ManagedProcess {
     }
 
     private void bringHomeForSettings() {
-        Away current;
+        Away current = awayForSettingsCheck();
+        if (current == null || !settingsWatch.findsChange()) { // reads many files, so it runs without the lock
+            return;
+        }
         synchronized (this) {
-            current = away;
-            // No check during a move: a homecoming itself changes the deputy's limits.
-            if (current == null
-                    || residency.state() != ResidencyMachine.State.AWAY
-                    || System.nanoTime() - nextSettingsCheckNanos < 0
-                    || !settingsWatch.findsChange()) {
+            if (!current.equals(awayForSettingsCheck())) {
                 return;
             }
             nextSettingsCheckNanos = System.nanoTime() + SETTINGS_RETRY_NANOS;
         }
         current.link().control(Frames.NEED_HOME, 0, Wire.text("its limits or its scheduling were changed at home"));
+    }
+
+    /** Returns null if no check is due. No check is due during a move: a homecoming changes the deputy's limits. */
+    private synchronized @Nullable Away awayForSettingsCheck() {
+        boolean isDue =
+                residency.state() == ResidencyMachine.State.AWAY && System.nanoTime() - nextSettingsCheckNanos >= 0;
+        return isDue ? away : null;
     }
 
     private void bringHomeForSignal() {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * State of a stopped process, without the content of its memory.
@@ -93,6 +94,11 @@ public record ProcessImage(
                 .toList();
         return new ProcessImage(
                 pid, scratchBase, scratchSlots, remaining, List.of(), new byte[0], List.of(), new byte[0], pending, "");
+    }
+
+    /** Returns the siginfos of all pending signals: those of the process, and those of its threads. */
+    public Stream<byte[]> allPending() {
+        return Stream.concat(pending.stream(), threads.stream().flatMap(t -> t.pending().stream()));
     }
 
     /** Returns only the threads and the place of the scratch region, without pending signals. */
