@@ -1,7 +1,8 @@
 /*
  * Code that adds the resources used on other nodes to the figures of a program that has come home. The home node's
  * kernel has not counted them, and offers no way to add them. So the runtime copies this code into the program, and
- * makes the C library call it (linux/UsageHooks.java).
+ * makes the C library call it (linux/UsageHooks.java). The same code keeps CLOCK_MONOTONIC_RAW from jumping between
+ * machines.
  *
  * The code stays in the program and moves with it. It uses no libc and is position independent. The offsets of its
  * entries and of its table are fixed (usage.lds, linux/UsageTable.java).
@@ -19,8 +20,10 @@
 #define RUSAGE_THREAD 1
 #define RUSAGE_COUNTS 13
 
+#define CLOCK_MONOTONIC 1
 #define CLOCK_PROCESS_CPUTIME_ID 2
 #define CLOCK_THREAD_CPUTIME_ID 3
+#define CLOCK_MONOTONIC_RAW 4
 
 /* Parts of a negative clock number, which names the clock of one process or thread (linux/posix-timers.h). */
 #define CPUCLOCK_OWNER(clock) (~((clock) >> 3))
@@ -69,6 +72,7 @@ struct table {
     long version;
     long pid; /* 0 on a host, whose runtime adds the usage itself; a child of fork has another pid, and adds nothing */
     long (*vdso_clock_gettime)(int, struct time *);
+    long raw_lead_nanos; /* unless 0, CLOCK_MONOTONIC_RAW is CLOCK_MONOTONIC plus this time */
     long count;
     struct missing entries[];
 };
@@ -142,6 +146,22 @@ __attribute__((noinline)) static long read_processor_clock(int clock, struct tim
     return result;
 }
 
+__attribute__((noinline)) static long read_raw_clock(struct time *time)
+{
+    long version, result;
+    do {
+        version = table_version();
+        long lead = usage_table.raw_lead_nanos;
+        result = usage_table.vdso_clock_gettime(lead ? CLOCK_MONOTONIC : CLOCK_MONOTONIC_RAW, time);
+        if (result == 0 && lead) {
+            long nanos = time->seconds * SECOND_NANOS + time->fraction + lead;
+            time->seconds = nanos / SECOND_NANOS;
+            time->fraction = nanos % SECOND_NANOS;
+        }
+    } while (version != table_version());
+    return result;
+}
+
 static long read_usage(int who, struct rusage *usage)
 {
     long result = call2(NR_getrusage, who, (long)usage);
@@ -186,6 +206,8 @@ __attribute__((used, section(".entry.0clock"))) long clock_entry(int clock, stru
 {
     if (clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID)
         return read_processor_clock(clock, time);
+    if (clock == CLOCK_MONOTONIC_RAW)
+        return read_raw_clock(time);
     return usage_table.vdso_clock_gettime(clock, time);
 }
 

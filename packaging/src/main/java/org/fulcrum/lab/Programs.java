@@ -50,6 +50,7 @@ public final class Programs {
             "lasting",
             "keeps",
             "seals",
+            "clocks",
             "aliases",
             "spends",
             "ticks");
@@ -97,6 +98,7 @@ public final class Programs {
             new Program("lasting", "$UNTIL | $START ../lasting", Start.RUN),
             new Program("keeps", "$UNTIL | $START ../keeps", Start.RUN),
             new Program("seals", "$UNTIL | $START ../seals", Start.RUN),
+            new Program("clocks", "$UNTIL | $START ../clocks", Start.RUN),
             new Program("aliases", "$UNTIL | $START ../aliases", Start.RUN),
             new Program("ticks", "$UNTIL | $START ../ticks", Start.RUN),
             new Program("spends", "$UNTIL | $START ../spends threads", Start.RUN),

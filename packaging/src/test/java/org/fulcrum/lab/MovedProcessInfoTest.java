@@ -118,6 +118,24 @@ class MovedProcessInfoTest {
         assertTrue(output.endsWith(": the thread has it\n"), output);
     }
 
+    /** The clocks of a body start from values that the home node has read before the move was delayed. */
+    @Test
+    void clocksDoNotGoBackIfTheHostGetsThemLate() throws Exception {
+        Programs.compile(home, "clocks");
+        ProgramRun run = new ProgramRun(lab, home, "late-clocks", "$UNTIL | $START ../clocks", ProgramRun.Start.RUN);
+        int pid = run.pid(TIMEOUT);
+        new NodeRuntime(lab, "n1").setFaultPoint(FaultPoint.DEPART_CONNECTED.name(), "hold");
+        CompletableFuture<Void> moveResult = CompletableFuture.runAsync(
+                () -> move(pid, "n2"), task -> Thread.ofVirtual().start(task));
+        Path heldFile = home.file("/run/fulcrum/faults/held");
+        Waits.until("the move waits at the fault point", TIMEOUT, () -> Files.exists(heldFile));
+        Thread.sleep(Duration.ofSeconds(1));
+        Files.delete(heldFile);
+        moveResult.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        String output = run.finish().output();
+        assertTrue(output.endsWith("wrong: 0 steps back, 0 jumps of the raw clock\n"), output);
+    }
+
     /** After a move has begun, the program still runs at home for some time, and its limits can change. */
     @Test
     void nicenessAndLimitsChangedDuringAMoveAreKept() throws Exception {

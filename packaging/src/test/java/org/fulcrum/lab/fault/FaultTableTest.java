@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("runtime.core.residency")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FaultTableTest {
-    private static final int EXPECTED_CELLS = 131;
+    private static final int EXPECTED_CELLS = 137;
     private static final int SIGNALS = 15_000;
 
     private static final int LABS = 5;

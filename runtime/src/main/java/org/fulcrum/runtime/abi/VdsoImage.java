@@ -12,6 +12,9 @@ import java.util.TreeMap;
  * of the functions differ between kernels, and a program looks them up only once, at its start. Immutable.
  */
 public final class VdsoImage {
+    /** Name of the function that reads a clock. */
+    public static final String CLOCK_GETTIME = "__vdso_clock_gettime";
+
     private static final int SECTION_TABLE = 40;
     private static final int SECTION_ENTRY_BYTES = 58;
     private static final int SECTION_ENTRIES = 60;
@@ -28,12 +31,18 @@ public final class VdsoImage {
 
     /** System calls that can replace the functions of the image. They have the same arguments. */
     private static final Map<String, Integer> CALLS = Map.of(
-            "__vdso_clock_gettime", Nr.CLOCK_GETTIME,
-            "__vdso_clock_getres", Nr.CLOCK_GETRES,
-            "__vdso_gettimeofday", Nr.GETTIMEOFDAY,
-            "__vdso_time", Nr.TIME,
-            "__vdso_getcpu", Nr.GETCPU,
-            "__vdso_getrandom", Nr.GETRANDOM);
+            CLOCK_GETTIME,
+            Nr.CLOCK_GETTIME,
+            "__vdso_clock_getres",
+            Nr.CLOCK_GETRES,
+            "__vdso_gettimeofday",
+            Nr.GETTIMEOFDAY,
+            "__vdso_time",
+            Nr.TIME,
+            "__vdso_getcpu",
+            Nr.GETCPU,
+            "__vdso_getrandom",
+            Nr.GETRANDOM);
 
     private final byte[] bytes;
     private final SortedMap<String, Integer> functions;

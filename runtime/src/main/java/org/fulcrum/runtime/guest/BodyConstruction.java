@@ -8,7 +8,6 @@ import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.BodyFiles;
-import org.fulcrum.runtime.linux.Clocks;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.HostUsers;
 import org.fulcrum.runtime.linux.Notifications;
@@ -42,6 +41,7 @@ final class BodyConstruction {
     private volatile @Nullable UserFiles userFiles;
     private volatile @Nullable Body body;
     private volatile @Nullable GuestMail mail;
+    private volatile @Nullable BodyClocks clocks;
     private volatile long epoch;
 
     /**
@@ -80,6 +80,11 @@ final class BodyConstruction {
     /** Returns the files of this node that the program may map. */
     UserFiles userFiles() {
         return Objects.requireNonNull(userFiles, "the body has not been created yet");
+    }
+
+    /** Returns the clocks of the body. */
+    BodyClocks clocks() {
+        return Objects.requireNonNull(clocks, "the body has not been created yet");
     }
 
     /** Returns the mailbox of the body. */
@@ -123,12 +128,12 @@ final class BodyConstruction {
     }
 
     private void createBody(Wire.Prepare p) throws IOException {
-        // Must come first: the clocks of the body are behind those at home by the time until this line.
-        Clocks.Reading offsets = Clocks.offsetsFor(new Clocks.Reading(p.monotonicNanos(), p.bootNanos()));
+        BodyClocks newClocks = BodyClocks.of(p); // must come first
         if (mail != null || !new ProcessKey(p.home(), p.pid()).equals(key()) || p.uid() != admitted.uid()) {
             throw new IOException(
                     "this node has admitted only one body, for process " + key() + " of user " + admitted.uid());
         }
+        clocks = newClocks;
         HostUsers users = host.mailboxes().users();
         SiteUser user = new SiteUser(admitted.site(), admitted.uid(), p.gid());
         mail = new GuestMail(host.mailboxes(), key(), user.uid(), users.forMail(user));
@@ -141,8 +146,8 @@ final class BodyConstruction {
                         p.pid(),
                         p.uid(),
                         p.gid(),
-                        offsets.monotonic(),
-                        offsets.boot(),
+                        newClocks.offsets().monotonic(),
+                        newClocks.offsets().boot(),
                         users.forBody(user),
                         newGroup.directories()),
                 new VdsoImage(p.vdso()));
@@ -166,7 +171,7 @@ final class BodyConstruction {
                 CommandQueue.await(pagesStream, PAGES_TIMEOUT_MILLIS, "the memory pages did not arrive")) {
             b.receive(source.socket(), image.pageRuns(), done -> {});
         }
-        return b.complete(image.image(), mail().hasMailbox());
+        return b.complete(image.image(), mail().hasMailbox(), clocks().rawLeadNanos());
     }
 
     /** Ends the process of the body and removes its control group and its mailbox. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Errno;
@@ -17,6 +18,7 @@ import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.abi.SeccompFilter;
 import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.abi.VdsoImage;
+import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -142,14 +144,16 @@ public final class Body implements AutoCloseable {
      * Restores threads, signal handlers and timers, and installs the seccomp filter. Does not resume the body.
      *
      * @param hasMailbox whether the program has a mailbox
+     * @param rawLeadNanos {@link Clocks#rawLeadNanos} of the home node; empty if this node has the same lead
      * @return the listener that receives the body's system calls from the seccomp filter
      */
-    public Notifications complete(ProcessImage image, boolean hasMailbox) {
+    public Notifications complete(ProcessImage captured, boolean hasMailbox, OptionalLong rawLeadNanos) {
         return tracer.call(() -> {
             if (layout != null) {
                 ResourceLimits.allowLockedMemory(localPid());
                 layout.finish();
             }
+            ProcessImage image = rawLeadNanos.isPresent() ? withRawLead(captured, rawLeadNanos.getAsLong()) : captured;
             UsageTable.find(process, image.mappings()).ifPresent(UsageTable::disable);
             ThreadRebuild threads =
                     new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image));
@@ -168,6 +172,15 @@ public final class Body implements AutoCloseable {
             threads.restoreRegisters();
             return notifications;
         });
+    }
+
+    private ProcessImage withRawLead(ProcessImage image, long nanos) {
+        UsageHooks hooks = new UsageHooks(
+                process, CLibrary.of(image.mappings(), image.memoryMap().getFirst()));
+        return Objects.requireNonNull(vdso)
+                .function(VdsoImage.CLOCK_GETTIME)
+                .map(function -> hooks.setRawLead(image, function, nanos))
+                .orElse(image);
     }
 
     private void restorePendingSignals(ProcessImage image) {

@@ -8,8 +8,14 @@ import org.fulcrum.runtime.abi.Nr;
 /** Clocks of this node and of its time namespace (time_namespaces(7)). Thread-safe. */
 public final class Clocks {
     private static final int CLOCK_MONOTONIC = 1;
+    private static final int CLOCK_MONOTONIC_RAW = 4;
     private static final int CLOCK_BOOTTIME = 7;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+    /** Max duration of a comparison of two clocks. A slower comparison was interrupted, and is repeated. */
+    private static final long MAX_COMPARISON_NANOS = 20_000;
+
+    private static final int MAX_COMPARISONS = 100;
 
     private Clocks() {}
 
@@ -24,6 +30,21 @@ public final class Clocks {
     /** Returns the current values of this node's clocks. */
     public static Reading now() {
         return new Reading(read(CLOCK_MONOTONIC), read(CLOCK_BOOTTIME));
+    }
+
+    /**
+     * Returns the time by which CLOCK_MONOTONIC_RAW is ahead of CLOCK_MONOTONIC, in nanoseconds. NTP corrects only the
+     * second clock, so the lead differs between machines. A time namespace cannot change the lead.
+     */
+    public static long rawLeadNanos() {
+        for (int i = 1; ; i++) {
+            long before = read(CLOCK_MONOTONIC);
+            long raw = read(CLOCK_MONOTONIC_RAW);
+            long duration = read(CLOCK_MONOTONIC) - before;
+            if (duration <= MAX_COMPARISON_NANOS || i == MAX_COMPARISONS) {
+                return raw - before - duration / 2;
+            }
+        }
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
+import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -363,7 +364,9 @@ public final class HomeProcess implements AutoCloseable {
             process.call(process.leader(), Nr.MUNLOCKALL); // the program may have unlocked memory while it was away
             room.make(image);
             readFiles = new ReadOnlyFiles(process);
-            usageHooks = new UsageHooks(process, image);
+            // The library is searched now, because the mappings of the body may lack the names of files.
+            usageHooks = new UsageHooks(
+                    process, CLibrary.of(process.mappings(), image.memoryMap().getFirst()));
             MemoryLayout memory = new MemoryLayout(
                     process, image, runs, List.of(), new HomeVdso(process, HomeVdso.localImage(), image.mappings()));
             memory.createMappings(Optional.empty());

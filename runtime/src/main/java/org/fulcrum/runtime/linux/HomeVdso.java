@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.linux.Injection.Step;
@@ -124,6 +125,14 @@ final class HomeVdso {
                 MAP_FIXED_ANONYMOUS,
                 -1,
                 0);
+    }
+
+    /** Returns the address at which the program calls a function. Empty if the program has no vdso. */
+    Optional<Long> function(String name) {
+        return homePlaces.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(image.functions().get(name))
+                        .map(offset -> findVdso(homePlaces).start() + offset);
     }
 
     /** Returns the body's mappings as they look at home. */

@@ -10,6 +10,7 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Opcodes;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -19,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the C library of a program that comes home call the code of a {@link UsageTable}, so that the program's
- * processor clocks continue (decision 18). Two things change, both in the program's private memory:
+ * Makes the C library of a program call the code of a {@link UsageTable}. The program's processor clocks then continue
+ * at home, and its raw clock continues on all nodes (decision 18). Two things change, both in the program's private
+ * memory:
  *
  * <ul>
  *   <li>The library's pointer to the vdso's clock_gettime points to the table's function.
@@ -51,13 +53,32 @@ final class UsageHooks {
     /** The instructions {@code mov $nr, %eax; syscall} at an address. */
     private record CallSite(long address, int nr) {}
 
-    /**
-     * Finds the C library of a deputy. Must be called before the deputy receives the mappings of its body, which may
-     * lack the names of files.
-     */
-    UsageHooks(TracedProcess process, ProcessImage image) {
+    UsageHooks(TracedProcess process, CLibrary library) {
         this.process = process;
-        library = CLibrary.of(process.mappings(), image.memoryMap().getFirst());
+        this.library = library;
+    }
+
+    /**
+     * Lets the program's CLOCK_MONOTONIC_RAW follow CLOCK_MONOTONIC from now on, on all nodes. The process must have
+     * its memory.
+     *
+     * @param vdsoFunction address at which the program calls the vdso's clock_gettime
+     * @param leadNanos time by which the raw clock is ahead; may be negative
+     * @return the image with the registers with which the threads must resume
+     */
+    ProcessImage setRawLead(ProcessImage image, long vdsoFunction, long leadNanos) {
+        UsageTable table = redirectClocks(UsageTable.find(process, image.mappings()), vdsoFunction);
+        table.setRawLead(leadNanos);
+        return image.mapThreads(t -> t.withRegisters(t.registers().replace(vdsoFunction, table.clockEntry())));
+    }
+
+    /** Creates the table if there is none, and makes the library read its clocks through the table's code. */
+    private UsageTable redirectClocks(Optional<UsageTable> existing, long vdsoFunction) {
+        List<Vma> current = process.mappings();
+        UsageTable table = existing.orElseGet(
+                () -> UsageTable.create(process, library.nearbyAddress(current, UsageTable.BYTES), vdsoFunction));
+        replacePointers(library.partsIn(current, false), vdsoFunction, table.clockEntry());
+        return table;
     }
 
     /**
@@ -72,13 +93,11 @@ final class UsageHooks {
             return image;
         }
         try {
-            List<Vma> current = process.mappings();
-            long vdsoFunction = process.vdso().function("__vdso_clock_gettime");
-            UsageTable table = existing.orElseGet(
-                    () -> UsageTable.create(process, library.nearbyAddress(current, UsageTable.BYTES), vdsoFunction));
+            long vdsoFunction = process.vdso().function(VdsoImage.CLOCK_GETTIME);
+            UsageTable table = redirectClocks(existing, vdsoFunction);
             table.enable(missing);
-            replacePointers(library.partsIn(current, false), vdsoFunction, table.clockEntry());
-            List<CallSite> sites = table.hasJumps() ? List.of() : redirectCalls(library.partsIn(current, true), table);
+            List<CallSite> sites =
+                    table.hasJumps() ? List.of() : redirectCalls(library.partsIn(process.mappings(), true), table);
             return image.mapThreads(t ->
                     t.withRegisters(outsideOf(sites, t.registers().replace(vdsoFunction, table.clockEntry()))));
         } catch (KernelException refused) {

@@ -36,8 +36,9 @@ final class UsageTable {
     private static final int VERSION = 0x1000;
     private static final int PID = VERSION + 8;
     private static final int VDSO_FUNCTION = VERSION + 16;
-    private static final int COUNT = VERSION + 24;
-    private static final int ENTRIES = VERSION + 32;
+    private static final int RAW_LEAD = VERSION + 24;
+    private static final int COUNT = VERSION + 32;
+    private static final int ENTRIES = VERSION + 40;
     private static final int ENTRY_BYTES = 16 + ResourceUsage.RUSAGE_BYTES;
     private static final int MAX_ENTRIES = (BYTES - ENTRIES) / ENTRY_BYTES;
 
@@ -52,7 +53,7 @@ final class UsageTable {
         this.base = base;
     }
 
-    /** Returns the table that an earlier homecoming has made, if it is among the mappings. */
+    /** Returns the table that an earlier move has made, if it is among the mappings. */
     static Optional<UsageTable> find(TracedProcess process, List<Vma> mappings) {
         return REGION.find(process, mappings).stream()
                 .mapToObj(base -> new UsageTable(process, base))
@@ -105,6 +106,14 @@ final class UsageTable {
         writeBytes(ENTRIES, entries.array());
         writeLong(COUNT, 1L + tids.size());
         setOwner(process.leader());
+    }
+
+    /** Makes the code compute CLOCK_MONOTONIC_RAW from CLOCK_MONOTONIC. A lead that is already set stays. */
+    void setRawLead(long nanos) {
+        if (readLong(RAW_LEAD) == 0) {
+            writeLong(RAW_LEAD, nanos == 0 ? 1 : nanos); // 0 means that no lead is set
+            writeLong(VERSION, readLong(VERSION) + 1);
+        }
     }
 
     /** Makes the code add nothing. On a host, the runtime answers the calls and adds the usage itself. */

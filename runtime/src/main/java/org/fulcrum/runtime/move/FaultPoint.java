@@ -2,6 +2,8 @@ package org.fulcrum.runtime.move;
 
 /** Points in a move, as the home node sees the move, at which tests can make something fail ({@link FaultPoints}). */
 public enum FaultPoint {
+    /** Leaving home: the home node has connected to the host and has read its clocks; the host has no body yet. */
+    DEPART_CONNECTED,
     /** Leaving home: the host has created an empty body; the program still runs. */
     DEPART_PREPARED,
     /** Leaving home: all threads are frozen; nothing in the program has been changed. */

@@ -79,7 +79,12 @@ final class Movement {
     private NewBody prepare(HostLink link, Reservation.Reply reservation, Identity source) throws MoveFailed {
         List<FileIdentity> files = fileIdentities();
         progress.phase(MovePhase.BUILD);
-        Clocks.Reading now = Clocks.now();
+        long rawLeadNanos = Clocks.rawLeadNanos();
+        byte[] vdso = HomeProcess.vdso();
+        Clocks.Reading now = Clocks.now(); // must come last: the clocks of the body are behind by the time from here
+        if (process.away() == null) {
+            context.faults().reached(FaultPoint.DEPART_CONNECTED);
+        }
         link.send(
                 Frames.PREPARE,
                 Wire.prepare(new Wire.Prepare(
@@ -89,9 +94,10 @@ final class Movement {
                         process.gid(),
                         now.monotonic(),
                         now.boot(),
+                        rawLeadNanos,
                         process.epoch() + 1,
                         files,
-                        HomeProcess.vdso(),
+                        vdso,
                         source)));
         try {
             FrameReader r = new FrameReader(link.await(Frames.PREPARED, HostLink.STEP_TIMEOUT_MILLIS));

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MovePhase;
+import org.fulcrum.runtime.linux.Clocks;
 import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.PageTransfer;
 import org.fulcrum.runtime.linux.ResourceLimits;
@@ -24,6 +25,9 @@ final class NewBody {
     private final String reattachToken;
     private final List<String> missingFiles;
     private final Set<String> knownPaths;
+
+    /** A time after the freeze. The program has read no later time from CLOCK_MONOTONIC. */
+    private long frozenNanos;
 
     /**
      * Address to which the memory of the program must be sent.
@@ -74,6 +78,7 @@ final class NewBody {
 
     /** Makes the host lay out the memory of the body. Afterwards the host waits for the pages. */
     void layOut(CapturedProcess captured) throws MoveFailed {
+        frozenNanos = Clocks.now().monotonic();
         progress.phase(MovePhase.STREAM);
         progress.bytesTotal(PageTransfer.bytes(captured.pageRuns()));
         link.send(Frames.REBUILD, ImageCodec.capturedProcess(captured));
@@ -97,7 +102,7 @@ final class NewBody {
         // WATCHED must come before RUN, because the body may send itself a signal for one of its signalfds.
         link.send(Frames.WATCHED, Wire.writer().putLong(watched).putLong(0).payload());
         // The limits are read only now, because the program could change them until it was frozen.
-        link.send(Frames.RUN, Wire.limits(ResourceLimits.read(pid)));
+        link.send(Frames.RUN, Wire.run(new Wire.Run(frozenNanos, ResourceLimits.read(pid))));
         link.await(Frames.RUNNING, HostLink.STEP_TIMEOUT_MILLIS);
         progress.programResumed();
         progress.phase(MovePhase.RESUME);

@@ -68,6 +68,7 @@ public final class Wire {
      * @param gid group id of the process
      * @param monotonicNanos CLOCK_MONOTONIC at home when this record was created, in nanoseconds
      * @param bootNanos CLOCK_BOOTTIME at home at the same time, in nanoseconds
+     * @param rawLeadNanos time by which CLOCK_MONOTONIC_RAW is ahead of CLOCK_MONOTONIC at home
      * @param epoch epoch of the new body if the move succeeds
      * @param files files that the process maps
      * @param vdso content of the vDSO, the code that the home node's kernel maps into every process
@@ -80,6 +81,7 @@ public final class Wire {
             int gid,
             long monotonicNanos,
             long bootNanos,
+            long rawLeadNanos,
             long epoch,
             List<FileIdentity> files,
             byte[] vdso,
@@ -98,6 +100,7 @@ public final class Wire {
                 .putInt(p.gid())
                 .putLong(p.monotonicNanos())
                 .putLong(p.bootNanos())
+                .putLong(p.rawLeadNanos())
                 .putLong(p.epoch())
                 .putInt(p.files().size());
         p.files().forEach(f -> put(w, f));
@@ -115,6 +118,7 @@ public final class Wire {
         int gid = r.int32();
         long monotonic = r.int64();
         long boot = r.int64();
+        long rawLead = r.int64();
         long epoch = r.int64();
         List<FileIdentity> files = new ArrayList<>();
         for (int i = count(r, 8); i > 0; i--) {
@@ -122,27 +126,38 @@ public final class Wire {
         }
         byte[] vdso = r.bytes(MAX_BLOCK_BYTES);
         Identity source = Identity.node(r.string(MAX_TEXT_BYTES), r.string(MAX_TEXT_BYTES));
-        return new Prepare(home, pid, uid, gid, monotonic, boot, epoch, files, vdso, source);
+        return new Prepare(home, pid, uid, gid, monotonic, boot, rawLead, epoch, files, vdso, source);
     }
 
     /**
-     * Encodes the nice value and the resource limits that ResourceLimits has read. They apply to a body from its first
-     * instruction.
+     * The order to start a body.
+     *
+     * @param frozenNanos CLOCK_MONOTONIC at home after the program was frozen
+     * @param limits the nice value and the resource limits that ResourceLimits has read
      */
-    public static byte[] limits(List<Long> limits) {
-        FrameWriter w = writer().putInt(limits.size());
-        limits.forEach(w::putLong);
+    public record Run(long frozenNanos, List<Long> limits) {
+        /** Copies the list. */
+        public Run {
+            limits = List.copyOf(limits);
+        }
+    }
+
+    /** Encodes the order to start a body. */
+    public static byte[] run(Run run) {
+        FrameWriter w = writer().putLong(run.frozenNanos()).putInt(run.limits().size());
+        run.limits().forEach(w::putLong);
         return w.payload();
     }
 
-    /** Decodes the nice value and the resource limits. */
-    public static List<Long> limits(FrameReader r) throws FrameException {
+    /** Decodes the order to start a body. */
+    public static Run run(FrameReader r) throws FrameException {
+        long frozenNanos = r.int64();
         List<Long> limits = new ArrayList<>();
         for (int i = count(r, 8); i > 0; i--) {
             limits.add(r.int64());
         }
         r.requireEnd();
-        return limits;
+        return new Run(frozenNanos, limits);
     }
 
     /** Encodes a list of texts. */

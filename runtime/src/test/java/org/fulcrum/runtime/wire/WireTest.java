@@ -107,6 +107,7 @@ class WireTest {
                 100,
                 123,
                 456,
+                -789,
                 3,
                 List.of(new FileIdentity("/usr/bin/x", 10, "1:2", "ab")),
                 new byte[] {1, 2, 3},
