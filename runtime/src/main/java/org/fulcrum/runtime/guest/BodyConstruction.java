@@ -3,11 +3,13 @@ package org.fulcrum.runtime.guest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.BodyFiles;
+import org.fulcrum.runtime.linux.Clocks;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.HostUsers;
 import org.fulcrum.runtime.linux.Notifications;
@@ -41,7 +43,8 @@ final class BodyConstruction {
     private volatile @Nullable UserFiles userFiles;
     private volatile @Nullable Body body;
     private volatile @Nullable GuestMail mail;
-    private volatile @Nullable BodyClocks clocks;
+    private volatile OptionalLong rawLeadNanos = OptionalLong.empty();
+    private volatile long clocksSetNanos;
     private volatile long epoch;
 
     /**
@@ -82,11 +85,6 @@ final class BodyConstruction {
         return Objects.requireNonNull(userFiles, "the body has not been created yet");
     }
 
-    /** Returns the clocks of the body. */
-    BodyClocks clocks() {
-        return Objects.requireNonNull(clocks, "the body has not been created yet");
-    }
-
     /** Returns the mailbox of the body. */
     GuestMail mail() {
         GuestMail m = mail;
@@ -124,16 +122,19 @@ final class BodyConstruction {
                         .putString(host.expectPages(p.source(), pagesStream::complete))
                         .putString(reattachToken)
                         .putBytes(Wire.texts(missing))
+                        .putLong(System.nanoTime() - clocksSetNanos)
                         .payload());
     }
 
     private void createBody(Wire.Prepare p) throws IOException {
-        BodyClocks newClocks = BodyClocks.of(p); // must come first
+        // Must come first: the clocks of the body are behind those at home by the time until this line.
+        Clocks.Reading offsets = Clocks.offsetsFor(new Clocks.Reading(p.monotonicNanos(), p.bootNanos()));
+        clocksSetNanos = System.nanoTime();
         if (mail != null || !new ProcessKey(p.home(), p.pid()).equals(key()) || p.uid() != admitted.uid()) {
             throw new IOException(
                     "this node has admitted only one body, for process " + key() + " of user " + admitted.uid());
         }
-        clocks = newClocks;
+        rawLeadNanos = Clocks.hasRawLead(p.rawLeadNanos()) ? OptionalLong.empty() : OptionalLong.of(p.rawLeadNanos());
         HostUsers users = host.mailboxes().users();
         SiteUser user = new SiteUser(admitted.site(), admitted.uid(), p.gid());
         mail = new GuestMail(host.mailboxes(), key(), user.uid(), users.forMail(user));
@@ -146,8 +147,8 @@ final class BodyConstruction {
                         p.pid(),
                         p.uid(),
                         p.gid(),
-                        newClocks.offsets().monotonic(),
-                        newClocks.offsets().boot(),
+                        offsets.monotonic(),
+                        offsets.boot(),
                         users.forBody(user),
                         newGroup.directories()),
                 new VdsoImage(p.vdso()));
@@ -171,7 +172,7 @@ final class BodyConstruction {
                 CommandQueue.await(pagesStream, PAGES_TIMEOUT_MILLIS, "the memory pages did not arrive")) {
             b.receive(source.socket(), image.pageRuns(), done -> {});
         }
-        return b.complete(image.image(), mail().hasMailbox(), clocks().rawLeadNanos());
+        return b.complete(image.image(), mail().hasMailbox(), rawLeadNanos);
     }
 
     /** Ends the process of the body and removes its control group and its mailbox. */

@@ -89,7 +89,7 @@ public final class GuestBody {
                 CapturedProcess image = ImageCodec.capturedProcess(stream.reader());
                 commands.enqueue("rebuild", command, () -> rebuild(command, image));
             }
-            case Frames.RUN -> startBody(command, Wire.run(stream.reader()));
+            case Frames.RUN -> startBody(command, Wire.limits(stream.reader()));
             case Frames.STOP -> {
                 List<String> missing = Wire.texts(stream.reader());
                 if (residency.stop(connectionNumber)) {
@@ -173,11 +173,9 @@ public final class GuestBody {
         session = s;
     }
 
-    private void startBody(CommandQueue.HomeCommand command, Wire.Run run) throws IOException {
+    private void startBody(CommandQueue.HomeCommand command, List<Long> limits) throws IOException {
         Session s = session();
-        construction.clocks().await(run.frozenNanos());
-        boolean mayLock =
-                ResourceLimits.apply(localPid(), run.limits(), s.usage().clockOffsetNanos());
+        boolean mayLock = ResourceLimits.apply(localPid(), limits, s.usage().clockOffsetNanos());
         if (s.context().ofOtherSite()) {
             Scheduling.limitToOrdinary(localPid());
         }

@@ -17,6 +17,9 @@ public final class Clocks {
 
     private static final int MAX_COMPARISONS = 100;
 
+    /** Two leads of the raw clock count as equal up to this difference. */
+    private static final long RAW_TOLERANCE_NANOS = 200_000;
+
     private Clocks() {}
 
     /**
@@ -45,6 +48,11 @@ public final class Clocks {
                 return raw - before - duration / 2;
             }
         }
+    }
+
+    /** Returns whether this node has the same {@link #rawLeadNanos} as another node. */
+    public static boolean hasRawLead(long nanos) {
+        return Math.abs(nanos - rawLeadNanos()) <= RAW_TOLERANCE_NANOS;
     }
 
     /**

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.move;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
@@ -21,6 +22,9 @@ import org.fulcrum.runtime.wire.Wire;
  * fails, the program continues to run where it was. One instance carries out one move, on one thread.
  */
 final class Movement {
+    /** Max time by which the clocks of a body may be behind those at home, in seconds. */
+    private static final long MAX_CLOCK_LAG_SECONDS = 5;
+
     private final ManagedProcess process;
     private final MoveProgress progress;
     private final HostLink.Events events;
@@ -107,8 +111,15 @@ final class Movement {
                 throw new IOException("its token names no issuer");
             }
             List<String> missing = Wire.texts(new FrameReader(r.bytes(1 << 20)));
+            long lagNanos = Clocks.now().monotonic() - now.monotonic() - r.int64(); // the round trip of the frames
+            if (lagNanos > TimeUnit.SECONDS.toNanos(MAX_CLOCK_LAG_SECONDS)) {
+                throw new MoveFailed(
+                        "timeout",
+                        "the clocks could not be sent to " + link.node() + " within " + MAX_CLOCK_LAG_SECONDS
+                                + " s; try again");
+            }
             NewBody.PagesAddress pages = new NewBody.PagesAddress(reservation.host(), reservation.port(), pagesToken);
-            return new NewBody(link, progress, pages, reattachToken, missing, files);
+            return new NewBody(link, progress, pages, reattachToken, missing, files, lagNanos);
         } catch (IOException e) {
             throw new MoveFailed("bad-answer", link.node() + " sent an unreadable answer: " + e.getMessage());
         }

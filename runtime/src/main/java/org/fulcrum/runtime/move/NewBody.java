@@ -3,9 +3,9 @@ package org.fulcrum.runtime.move;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MovePhase;
-import org.fulcrum.runtime.linux.Clocks;
 import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.PageTransfer;
 import org.fulcrum.runtime.linux.ResourceLimits;
@@ -25,9 +25,10 @@ final class NewBody {
     private final String reattachToken;
     private final List<String> missingFiles;
     private final Set<String> knownPaths;
+    private final long clockLagNanos;
 
-    /** A time after the freeze. The program has read no later time from CLOCK_MONOTONIC. */
-    private long frozenNanos;
+    /** The {@link System#nanoTime} at which the body's clocks have certainly reached the time of the freeze. */
+    private long earliestRunNanos;
 
     /**
      * Address to which the memory of the program must be sent.
@@ -44,6 +45,7 @@ final class NewBody {
      * @param reattachToken token for reconnecting to the body
      * @param missingFiles paths of those {@code files} that the host lacks
      * @param files files that the program had mapped when the home node asked the host which files it lacks
+     * @param clockLagNanos max time by which the body's clocks are behind those at home
      */
     NewBody(
             HostLink link,
@@ -51,7 +53,9 @@ final class NewBody {
             PagesAddress pagesAddress,
             String reattachToken,
             List<String> missingFiles,
-            List<FileIdentity> files) {
+            List<FileIdentity> files,
+            long clockLagNanos) {
+        this.clockLagNanos = clockLagNanos;
         this.link = link;
         this.progress = progress;
         this.pagesAddress = pagesAddress;
@@ -78,7 +82,7 @@ final class NewBody {
 
     /** Makes the host lay out the memory of the body. Afterwards the host waits for the pages. */
     void layOut(CapturedProcess captured) throws MoveFailed {
-        frozenNanos = Clocks.now().monotonic();
+        earliestRunNanos = System.nanoTime() + clockLagNanos;
         progress.phase(MovePhase.STREAM);
         progress.bytesTotal(PageTransfer.bytes(captured.pageRuns()));
         link.send(Frames.REBUILD, ImageCodec.capturedProcess(captured));
@@ -99,10 +103,14 @@ final class NewBody {
      */
     void run(int pid, long watched) throws MoveFailed {
         progress.phase(MovePhase.COMMIT);
+        // The program's clocks must not go back. Normally the pause is already longer than their lag.
+        for (long rest; (rest = earliestRunNanos - System.nanoTime()) > 0; ) {
+            LockSupport.parkNanos(rest);
+        }
         // WATCHED must come before RUN, because the body may send itself a signal for one of its signalfds.
         link.send(Frames.WATCHED, Wire.writer().putLong(watched).putLong(0).payload());
         // The limits are read only now, because the program could change them until it was frozen.
-        link.send(Frames.RUN, Wire.run(new Wire.Run(frozenNanos, ResourceLimits.read(pid))));
+        link.send(Frames.RUN, Wire.limits(ResourceLimits.read(pid)));
         link.await(Frames.RUNNING, HostLink.STEP_TIMEOUT_MILLIS);
         progress.programResumed();
         progress.phase(MovePhase.RESUME);

@@ -130,34 +130,23 @@ public final class Wire {
     }
 
     /**
-     * The order to start a body.
-     *
-     * @param frozenNanos CLOCK_MONOTONIC at home after the program was frozen
-     * @param limits the nice value and the resource limits that ResourceLimits has read
+     * Encodes the nice value and the resource limits that ResourceLimits has read. They apply to a body from its first
+     * instruction.
      */
-    public record Run(long frozenNanos, List<Long> limits) {
-        /** Copies the list. */
-        public Run {
-            limits = List.copyOf(limits);
-        }
-    }
-
-    /** Encodes the order to start a body. */
-    public static byte[] run(Run run) {
-        FrameWriter w = writer().putLong(run.frozenNanos()).putInt(run.limits().size());
-        run.limits().forEach(w::putLong);
+    public static byte[] limits(List<Long> limits) {
+        FrameWriter w = writer().putInt(limits.size());
+        limits.forEach(w::putLong);
         return w.payload();
     }
 
-    /** Decodes the order to start a body. */
-    public static Run run(FrameReader r) throws FrameException {
-        long frozenNanos = r.int64();
+    /** Decodes the nice value and the resource limits. */
+    public static List<Long> limits(FrameReader r) throws FrameException {
         List<Long> limits = new ArrayList<>();
         for (int i = count(r, 8); i > 0; i--) {
             limits.add(r.int64());
         }
         r.requireEnd();
-        return new Run(frozenNanos, limits);
+        return limits;
     }
 
     /** Encodes a list of texts. */
