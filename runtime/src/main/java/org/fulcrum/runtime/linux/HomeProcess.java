@@ -288,6 +288,9 @@ public final class HomeProcess implements AutoCloseable {
     /** Resumes the program after a cancelled move. The program does not notice the interruption. */
     public void thaw(ProcessImage image, CrashRecord record) {
         tracer.run(() -> {
+            if (resumeState != null) {
+                resumeState.shortenWaits(process, new InterruptedWaits(process).withTimeoutsAfterMove(image));
+            }
             putBack(new SignalRequeue(process), image.threadsOnly(), record); // the record contains the caught signals
             detach(image, record);
         });

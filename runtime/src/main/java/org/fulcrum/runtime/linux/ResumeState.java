@@ -1,7 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
@@ -57,12 +59,40 @@ final class ResumeState {
         }
     }
 
+    /**
+     * Lets waits that the kernel does not continue, such as epoll_wait(2), resume with their remaining timeouts.
+     *
+     * @param image contains the waits with their remaining timeouts
+     */
+    void shortenWaits(TracedProcess process, ProcessImage image) {
+        for (ThreadImage t : image.threads()) {
+            Registers stopped = process.stopRegisters(t.tid());
+            if (Capture.endedByTracer(stopped)
+                    && !Arrays.equals(stopped.arguments(), t.registers().arguments())) {
+                replaceRegisters(t);
+            }
+        }
+    }
+
+    /** Returns registers with which the kernel repeats a thread's call, unless a signal ends the call. */
     private static Registers registersToRepeatCall(TracedProcess process, int tid) {
         Registers r = process.stopRegisters(tid).copy();
-        if (Capture.endedByTracer(r)) {
-            r.rewind();
+        boolean isInterrupted = r.origRax() >= 0 && (Errno.isRestart(r.rax()) || Capture.endedByTracer(r));
+        if (isInterrupted && Capture.hasSignalMask((int) r.origRax(), r.arguments()) && callBlocksMore(process, tid)) {
+            r.rewind(); // the thread resumes with its own mask, whose signals must not end the call
+        } else if (Capture.endedByTracer(r)) {
+            r.rax(-Errno.ERESTARTNOHAND);
         }
         return r;
+    }
+
+    /**
+     * Returns whether the mask of a thread's call blocks a signal that the thread's own mask admits. The first mask is
+     * in /proc, and ptrace(2) reports the second.
+     */
+    private static boolean callBlocksMore(TracedProcess process, int tid) {
+        int hostTid = process.hostTid(tid);
+        return (ProcFs.statusMask(hostTid, "SigBlk") & ~process.ptrace().signalMask(hostTid)) != 0;
     }
 
     /**
