@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class DeputyLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DeputyLoop.class);
     private static final int CANCEL_REPEAT_MILLIS = 2;
-    private static final long HOLD_TIMEOUT_MILLIS = 1000;
+    private static final long PAUSE_TIMEOUT_NANOS = 15_000_000_000L;
+    private static final long END_CHECK_MILLIS = 50;
 
     /** Maximum time that a result waits for signals that arrived before it, in nanoseconds. */
     private static final long SIGNALS_TIMEOUT_NANOS = 50_000_000;
@@ -187,27 +188,37 @@ public final class DeputyLoop {
     }
 
     /**
-     * Stops or resumes the relay of signals. While the body is stopped for a move, signals stay pending at the deputy.
+     * Stops the relay of signals, which then stay pending at the deputy. Waits for the loop, because a signal that
+     * reaches the body after its capture would be lost.
      *
-     * @param pause true to stop the relay, false to resume it
+     * @return false if the loop has not answered within 15 s; the body must not be captured then
      */
-    public void pauseSignals(boolean pause) {
+    public boolean pauseSignals() {
         CountDownLatch done = new CountDownLatch(1);
         tasks.add(() -> {
-            signalRelay.setPaused(pause);
+            signalRelay.setPaused(true);
             done.countDown();
         });
         epoll.wake();
+        long deadline = System.nanoTime() + PAUSE_TIMEOUT_NANOS;
         try {
-            // Wait for the loop: the host must get all signals relayed so far before any later frame.
-            if (!done.await(HOLD_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
-                LOG.debug(
-                        "signal relay of deputy {} not changed: its loop does not answer",
-                        deputy.mirrors().pid());
+            while (!done.await(END_CHECK_MILLIS, TimeUnit.MILLISECONDS)
+                    && thread.getState() != Thread.State.TERMINATED) {
+                if (System.nanoTime() - deadline > 0) {
+                    return false;
+                }
             }
+            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return false;
         }
+    }
+
+    /** Resumes the relay of signals after {@link #pauseSignals}. */
+    public void resumeSignals() {
+        tasks.add(() -> signalRelay.setPaused(false));
+        epoll.wake();
     }
 
     /** Ends the loop and waits for its thread. The deputy continues to sleep. */
@@ -225,8 +236,9 @@ public final class DeputyLoop {
 
     private void run() {
         try {
-            tasks.add(this::announceSignals);
-            tasks.add(() -> signalRelay.unconfirmed().forEach(this::relay));
+            // Before all tasks: a move may already wait to pause the relay.
+            announceSignals();
+            signalRelay.unconfirmed().forEach(this::relay);
             while (!stopped) {
                 serveOneStream();
             }

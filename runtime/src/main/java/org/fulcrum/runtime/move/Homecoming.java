@@ -70,7 +70,7 @@ final class Homecoming {
             source.connectPages(settings.streamAddress(), server.port(), pagesToken);
             progress.phase(MovePhase.FREEZE);
             progress.programFrozen();
-            away.loop().pauseSignals(true);
+            away.pauseSignals();
             captured = source.stopBody(List.of(), away.image(), server);
         } catch (MoveFailed e) {
             away.thaw();

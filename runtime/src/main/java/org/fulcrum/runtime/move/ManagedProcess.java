@@ -62,6 +62,13 @@ final class ManagedProcess {
      * @param location location of the body, as recorded in the journal
      */
     record Away(Deputy deputy, DeputyLoop loop, HostLink link, ProcessImage image, Journal.AwayLocation location) {
+        /** Stops the relay of signals to the body. Must precede the capture of the body. */
+        void pauseSignals() throws MoveFailed {
+            if (!loop.pauseSignals()) {
+                throw new MoveFailed("timeout", "the home node is still busy with a call of the program; try again");
+            }
+        }
+
         /** Resumes the program on the host that it was about to leave. */
         void thaw() {
             try {
@@ -70,7 +77,7 @@ final class ManagedProcess {
             } catch (MoveFailed hostGone) {
                 // the thread that reads the stream has already noticed that the host is gone
             }
-            loop.pauseSignals(false);
+            loop.resumeSignals();
         }
     }
 

@@ -47,7 +47,7 @@ final class OnwardMove {
             faults.reached(FaultPoint.ONWARD_PREPARED);
             progress.phase(MovePhase.FREEZE);
             progress.programFrozen();
-            away.loop().pauseSignals(true);
+            away.pauseSignals();
             Set<String> missing = body.missingFiles(mappedFiles(away));
             CapturedProcess captured = away.link().stopBody(missing, away.image(), context.server());
             checkFiles(captured.image(), missing);
@@ -112,7 +112,7 @@ final class OnwardMove {
      */
     private void switchLoop(ManagedProcess.Away former, ProcessImage image, Journal.AwayLocation location) {
         if (former.loop().switchTo(link.stream(), link, image.tids())) {
-            former.loop().pauseSignals(false);
+            former.loop().resumeSignals();
             return;
         }
         former.loop().stop();
