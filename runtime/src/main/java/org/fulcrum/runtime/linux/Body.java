@@ -393,9 +393,23 @@ public final class Body implements AutoCloseable {
     public void restore(ProcessImage image) {
         tracer.run(() -> {
             process.batch(process.leader(), MemoryViews.unmapSteps(image.openMemory()));
+            queueCaughtTimerSignals();
             restorePendingSignals(image.threadsOnly());
             new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image)).restoreRegisters();
         });
+    }
+
+    /**
+     * Queues the timer signals again that were caught when the body was stopped. A newer signal of the same timer may
+     * be pending by now. Both must be merged, because the kernel would drop one of them with its overruns.
+     */
+    private void queueCaughtTimerSignals() {
+        for (TracedProcess.PendingSignal caught : List.copyOf(process.stash())) {
+            if (caught.tid() == 0 && SignalInfo.timerId(caught.info()) >= 0) {
+                process.stash().remove(caught);
+                queueSignal(caught.info());
+            }
+        }
     }
 
     @Override
