@@ -9,8 +9,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.ProgramRun;
+import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.runtime.move.FaultPoint;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +54,33 @@ class RestartTest {
         return NodeRuntime.logLines(lab, node).stream()
                 .filter(line -> line.contains(text))
                 .count();
+    }
+
+    /** The new runtime relays signals before it resumes the body. The body may have caught a signal when it stopped. */
+    @Test
+    void timerLosesNoExpirationIfHomeDiesWhileTheBodyIsStopped() throws IOException {
+        LabNode node = LabNode.of(lab, "n1");
+        Programs.compile(node, "overruns");
+        ProgramRun run = new ProgramRun(lab, node, "overrunning", "$UNTIL | $START ../overruns", ProgramRun.Start.RUN);
+        int pid = run.pid(TIMEOUT);
+        assertTrue(node.migrate(pid, "n2").get("ok").getAsBoolean());
+        for (int i = 0; i < 3; i++) {
+            home.setFaultPoint(FaultPoint.RETURN_STOPPED.name(), "kill");
+            Waits.until(
+                    "the runtime is killed",
+                    TIMEOUT,
+                    () -> !lab.fulcrum("n1", "migrate", Integer.toString(pid), "home")
+                            .errors()
+                            .contains("cannot be moved now"));
+            home.awaitEnd();
+            home.start("n2");
+        }
+        Waits.until(
+                "the program is at home",
+                TIMEOUT,
+                () -> node.migrate(pid, "home").get("ok").getAsBoolean());
+        String output = run.finish().output();
+        assertTrue(output.endsWith(": 0 expirations lost\n"), output);
     }
 
     /** A byte that is read from a pipe cannot be read again, so a runtime must not end within such a call. */

@@ -15,6 +15,7 @@ import org.fulcrum.runtime.linux.Capture;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.Ptrace;
 import org.fulcrum.runtime.linux.Signals;
+import org.fulcrum.runtime.linux.TimerOverruns;
 import org.fulcrum.runtime.linux.TracedProcess;
 
 /**
@@ -70,7 +71,8 @@ final class UntakenCalls {
 
     /** Queues the signals that were held back for a thread. Called after the thread's call has been taken. */
     void queueHeldSignals(int hostTid) {
-        for (byte[] info : Objects.requireNonNullElse(heldSignals.remove(hostTid), List.<byte[]>of())) {
+        List<byte[]> held = Objects.requireNonNullElse(heldSignals.remove(hostTid), List.of());
+        for (byte[] info : TimerOverruns.mergeByTimer(held)) {
             body.queueSignal(hostTid, info);
         }
     }

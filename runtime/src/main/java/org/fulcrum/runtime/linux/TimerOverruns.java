@@ -35,7 +35,7 @@ public final class TimerOverruns {
      * Merges the signals for one queue, so that at most one remains per timer. A queue accepts a standard signal only
      * once.
      */
-    static List<byte[]> mergeByTimer(List<byte[]> infos) {
+    public static List<byte[]> mergeByTimer(List<byte[]> infos) {
         List<byte[]> merged = new ArrayList<>();
         Map<Integer, Integer> indexes = new HashMap<>();
         for (byte[] info : infos) {
