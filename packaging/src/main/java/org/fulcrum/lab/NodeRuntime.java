@@ -83,9 +83,10 @@ public final class NodeRuntime {
         return Path.of(config);
     }
 
-    /** Pauses the runtime with SIGSTOP. */
+    /** Pauses the runtime with SIGSTOP, and waits until it is paused. */
     public void pause() {
         signal("STOP");
+        awaitPaused();
     }
 
     /** Resumes the runtime with SIGCONT. */
@@ -110,11 +111,11 @@ public final class NodeRuntime {
         }
     }
 
-    /** Waits until the runtime is paused. */
+    /** Waits until all threads of the runtime are paused. On a busy machine, they run for a while after SIGSTOP. */
     public void awaitPaused() {
         long deadline = System.nanoTime() + JOIN_TIMEOUT_NANOS;
         find();
-        while (!state().startsWith("T")) {
+        while (!ProcFs.threads((int) pid).stream().allMatch(tid -> ProcFs.state(tid).orElse('T') == 'T')) {
             pollOrFail(deadline, "was not paused within 60 s");
         }
     }

@@ -74,6 +74,14 @@ public final class Signals {
         return Kernel.call(Nr.TGKILL, pid, tid, signal);
     }
 
+    /**
+     * Sends a signal to the calling thread. The signal takes effect before this method returns, unlike a signal to the
+     * process.
+     */
+    public static void raise(int signal) {
+        sendToThread((int) ProcessHandle.current().pid(), (int) Kernel.call(Nr.GETTID), signal);
+    }
+
     /** Sends {@link #CANCEL} to a thread of a deputy. */
     static void cancel(int pid, int tid) {
         if (sendToThread(pid, tid, CANCEL) == -Errno.EAGAIN) {

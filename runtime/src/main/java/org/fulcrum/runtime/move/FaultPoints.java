@@ -51,10 +51,9 @@ public final class FaultPoints {
     }
 
     private void carryOut(String action) throws IOException {
-        int self = (int) ProcessHandle.current().pid();
         switch (action) {
-            case "kill" -> Signals.send(self, Signals.SIGKILL);
-            case "stop" -> Signals.send(self, Signals.SIGSTOP);
+            case "kill" -> Signals.raise(Signals.SIGKILL);
+            case "stop" -> Signals.raise(Signals.SIGSTOP);
             case "hold" -> {
                 Path heldFile = Files.createFile(directory.resolve("held"));
                 while (Files.exists(heldFile)) {
