@@ -26,6 +26,9 @@ final class ThreadFreeze {
 
     private static final long STOP_POLL_INTERVAL_NANOS = 20_000;
 
+    private static final long BRIEF_RUN_NANOS = 20_000;
+    private static final int MAX_STOPS_IN_BRIEF_RUN = 4;
+
     private final Ptrace ptrace;
     private final int pid;
     private final Stash stash;
@@ -77,30 +80,51 @@ final class ThreadFreeze {
     }
 
     /** Stops a thread that this tracer is attached to. Returns false if the thread has ended instead. */
-    boolean stop(int tid) {
+    private boolean stop(int tid) {
         ptrace.interrupt(tid);
         return awaitStop(tid);
+    }
+
+    /** Lets a stopped thread run for a moment, and stops it again. Returns false if the thread has ended instead. */
+    boolean runBriefly(int tid) {
+        ptrace.resume(tid, 0);
+        LockSupport.parkNanos(BRIEF_RUN_NANOS);
+        // With a fast timer, a signal stops the thread before its first instruction, and does so at each try.
+        for (int i = 0; i < MAX_STOPS_IN_BRIEF_RUN; i++) {
+            WaitStatus status = ptrace.poll(tid);
+            if (status.tid() == 0) {
+                break;
+            }
+            if (!status.stopped() || status.event() == WaitStatus.EVENT_STOP) {
+                return status.stopped();
+            }
+            resumeAfterOtherStop(tid, status);
+            LockSupport.parkNanos(BRIEF_RUN_NANOS);
+        }
+        return stop(tid);
     }
 
     /** Waits until a thread has stopped, after a request to stop. Returns false if the thread has ended instead. */
     boolean awaitStop(int tid) {
         while (true) {
             WaitStatus status = awaitStatus(tid);
-            if (!status.stopped()) {
-                return false;
+            if (!status.stopped() || status.event() == WaitStatus.EVENT_STOP) {
+                return status.stopped();
             }
-            if (status.event() == WaitStatus.EVENT_STOP) {
-                return true;
-            }
-            if (status.isCloneStop()) {
-                releaseChild((int) ptrace.eventMessage(tid));
-            }
-            if (status.event() == 0 && status.signal() != Signals.SIGTRAP) {
-                stash.add(tid, ptrace.signalInfo(tid));
-            }
-            ptrace.resume(tid, 0);
+            resumeAfterOtherStop(tid, status);
             ptrace.interrupt(tid); // any other stop has cancelled the pending interrupt
         }
+    }
+
+    /** Resumes a thread that has stopped for a signal or for a new thread or child. */
+    private void resumeAfterOtherStop(int tid, WaitStatus status) {
+        if (status.isCloneStop()) {
+            releaseChild((int) ptrace.eventMessage(tid));
+        }
+        if (status.event() == 0 && status.signal() != Signals.SIGTRAP) {
+            stash.add(tid, ptrace.signalInfo(tid));
+        }
+        ptrace.resume(tid, 0);
     }
 
     /**

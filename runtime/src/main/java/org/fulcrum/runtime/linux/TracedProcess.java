@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TracedProcess {
     private static final int MAX_VDSO_TURNS = 2000;
-    private static final long VDSO_TURN_NANOS = 20_000;
     private final Ptrace ptrace;
     private final ThreadFreeze threadFreeze;
     private final RemoteMemory memory = new RemoteMemory();
@@ -396,9 +394,7 @@ public final class TracedProcess {
             int tid = hostTid(homeTid);
             if (vdso.executes(ptrace.registers(tid))) {
                 any = true;
-                ptrace.resume(tid, 0);
-                LockSupport.parkNanos(VDSO_TURN_NANOS);
-                if (!threadFreeze.stop(tid)) {
+                if (!threadFreeze.runBriefly(tid)) {
                     remove(homeTid);
                 }
             }
