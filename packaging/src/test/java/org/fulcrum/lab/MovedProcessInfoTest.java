@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.move.FaultPoint;
 import org.junit.jupiter.api.Tag;
@@ -124,14 +123,9 @@ class MovedProcessInfoTest {
         Programs.compile(home, "clocks");
         ProgramRun run = new ProgramRun(lab, home, "late-clocks", "$UNTIL | $START ../clocks", ProgramRun.Start.RUN);
         int pid = run.pid(TIMEOUT);
-        new NodeRuntime(lab, "n1").setFaultPoint(FaultPoint.DEPART_CONNECTED.name(), "hold");
-        CompletableFuture<Void> moveResult = CompletableFuture.runAsync(
-                () -> move(pid, "n2"), task -> Thread.ofVirtual().start(task));
-        Path heldFile = home.file("/run/fulcrum/faults/held");
-        Waits.until("the move waits at the fault point", TIMEOUT, () -> Files.exists(heldFile));
+        HeldMove move = new HeldMove(lab, pid, "n2", FaultPoint.DEPART_CONNECTED);
         Thread.sleep(Duration.ofSeconds(1));
-        Files.delete(heldFile);
-        moveResult.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        move.finish();
         String output = run.finish().output();
         assertTrue(output.endsWith("wrong: 0 steps back, 0 jumps of the raw clock\n"), output);
     }
@@ -142,15 +136,10 @@ class MovedProcessInfoTest {
         String source = "import os, time; print(os.getpid(), flush=True); time.sleep(600)";
         Process program = lab.startCommand("n1", "fulcrum", "run", "--", "/usr/bin/python3", "-c", source);
         int pid = Integer.parseInt(program.inputReader().readLine());
-        new NodeRuntime(lab, "n1").setFaultPoint(FaultPoint.DEPART_PREPARED.name(), "hold");
-        CompletableFuture<Void> moveResult = CompletableFuture.runAsync(
-                () -> move(pid, "n2"), task -> Thread.ofVirtual().start(task));
-        Path heldFile = home.file("/run/fulcrum/faults/held");
-        Waits.until("the move waits at the fault point", TIMEOUT, () -> Files.exists(heldFile));
+        HeldMove move = new HeldMove(lab, pid, "n2", FaultPoint.DEPART_PREPARED);
         lab.exec("n1", "renice", "-n", "5", "-p", Integer.toString(pid)).requireSuccess();
         lab.exec("n1", "prlimit", "--core=4096", "--pid", Integer.toString(pid)).requireSuccess();
-        Files.delete(heldFile);
-        moveResult.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        move.finish();
         String readLimits =
                 "pid=$(pgrep -x python3) && ps -o ni= -p $pid && prlimit --core --noheadings -o SOFT --pid $pid";
         List<String> limitsOnN2 = lab.exec("n2", "sh", "-c", readLimits)

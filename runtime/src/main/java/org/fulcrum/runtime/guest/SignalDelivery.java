@@ -102,7 +102,7 @@ final class SignalDelivery {
         }
         lastSignalNanos = System.nanoTime();
         try {
-            body.queueSignal(info);
+            body.signals().queue(info);
         } catch (KernelException e) {
             LOG.warn(
                     LogEvent.GUEST_DISTURBED, "signal {} lost for guest {}: {}", signal, context.key(), e.getMessage());
@@ -195,13 +195,14 @@ final class SignalDelivery {
      * @return false if there were none; the home node must then answer
      */
     boolean answerOverrun(long notification, int hostTid, int timer) {
-        if (!body.overruns().hasReceived(timer)) {
+        if (!body.signals().overruns().hasReceived(timer)) {
             return false;
         }
         context.answerOnTracer(
                 hostTid,
                 notification,
-                () -> notifications.answer(notification, body.overruns().lastOverrun(timer)));
+                () -> notifications.answer(
+                        notification, body.signals().overruns().lastOverrun(timer)));
         return true;
     }
 

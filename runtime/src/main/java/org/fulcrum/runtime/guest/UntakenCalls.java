@@ -11,7 +11,7 @@ import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.abi.SyscallRule;
 import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.linux.Body;
-import org.fulcrum.runtime.linux.Capture;
+import org.fulcrum.runtime.linux.CallMask;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.Ptrace;
 import org.fulcrum.runtime.linux.Signals;
@@ -56,7 +56,7 @@ final class UntakenCalls {
                 || r.rax() != -Errno.ERESTARTSYS && r.rax() != -Errno.ERESTARTNOINTR
                 || pendingCalls.hadBegun(hostTid)
                 || rule(nr, r.arguments()).kind() != SyscallRule.Kind.FORWARD
-                || Capture.hasSignalMask(nr, r.arguments())
+                || CallMask.isGiven(nr, r.arguments())
                 || !isCaught(signal)) {
             return false;
         }
@@ -73,7 +73,7 @@ final class UntakenCalls {
     void queueHeldSignals(int hostTid) {
         List<byte[]> held = Objects.requireNonNullElse(heldSignals.remove(hostTid), List.of());
         for (byte[] info : TimerOverruns.mergeByTimer(held)) {
-            body.queueSignal(hostTid, info);
+            body.signals().queue(hostTid, info);
         }
     }
 
@@ -108,7 +108,7 @@ final class UntakenCalls {
         if (begun && isCaught(signal)) {
             pendingCalls.handlerStarted(hostTid);
         }
-        correct(hostTid, r, begun);
+        correct(hostTid, r, begun && !CallMask.blocksMore(body.process(), hostTid, r));
     }
 
     /**
@@ -140,11 +140,9 @@ final class UntakenCalls {
      * @param begun whether the call had begun before, for example on another node
      */
     static int restartCode(int nr, long[] arguments, boolean begun) {
-        boolean ends = begun || waitsForDescriptors(nr, arguments);
-        // If a call has its own mask, only the kernel that executes the call knows whether the mask admits a signal.
-        return ends && !Capture.hasSignalMask(nr, arguments)
-                ? rule(nr, arguments).interruptedResult()
-                : Errno.ERESTARTNOINTR;
+        // The mask of a call may block the signal. For a call that had begun, this is checked when the thread stops.
+        boolean ends = begun || waitsForDescriptors(nr, arguments) && !CallMask.isGiven(nr, arguments);
+        return ends ? rule(nr, arguments).interruptedResult() : Errno.ERESTARTNOINTR;
     }
 
     private static SyscallRule rule(int nr, long[] arguments) {

@@ -51,7 +51,7 @@ public final class Body implements AutoCloseable {
     private final TracedProcess process;
     private final int pid;
     private final VdsoImage homeVdso;
-    private final TimerOverruns overruns;
+    private final BodySignals signals;
     private long completedAtNanos;
     private @Nullable MemoryLayout layout;
     private @Nullable HomeVdso vdso;
@@ -63,7 +63,7 @@ public final class Body implements AutoCloseable {
         this.pid = pid;
         tracer = new Tracer("body " + pid);
         process = new TracedProcess(tracer.ptrace(), vessel.body(), pid);
-        overruns = new TimerOverruns(process);
+        signals = new BodySignals(process);
     }
 
     /**
@@ -168,7 +168,7 @@ public final class Body implements AutoCloseable {
             arrival = new ArrivalSettings(process, image);
             new ThreadTimers(process).rebuild(image);
             Notifications notifications = installFilter(hasMailbox);
-            restorePendingSignals(image);
+            signals.putBack(image);
             threads.restoreRegisters();
             return notifications;
         });
@@ -181,13 +181,6 @@ public final class Body implements AutoCloseable {
                 .function(VdsoImage.CLOCK_GETTIME)
                 .map(function -> hooks.setRawLead(image, function, nanos))
                 .orElse(image);
-    }
-
-    private void restorePendingSignals(ProcessImage image) {
-        SignalRequeue signals = new SignalRequeue(process);
-        signals.clearTable();
-        signals.putBack(image);
-        overruns.recordPending(image);
     }
 
     /**
@@ -264,48 +257,9 @@ public final class Body implements AutoCloseable {
         }
     }
 
-    /**
-     * Makes the courier, the runtime's own thread in the body, queue a signal for the body, with the signal's own
-     * siginfo. Must run on the tracer thread.
-     */
-    public void queueSignal(byte[] siginfo) {
-        byte[] info = overruns.mergeWithPending(siginfo);
-        long at = writeSignalInfo(info);
-        process.callOrThrow(
-                process.courier(), "queueing a signal", Nr.RT_SIGQUEUEINFO, pid, SignalInfo.signal(info), at);
-    }
-
-    /**
-     * Queues a signal again for one thread. The signal was held back when the thread was about to receive it. Must run
-     * on the tracer thread.
-     *
-     * @param hostTid tid of the thread on this node
-     */
-    public void queueSignal(int hostTid, byte[] info) {
-        int homeTid = process.homeTid(hostTid);
-        long at = writeSignalInfo(info);
-        if (homeTid != 0) {
-            long result =
-                    process.call(process.courier(), Nr.RT_TGSIGQUEUEINFO, pid, homeTid, SignalInfo.signal(info), at);
-            if (result != -Errno.ESRCH) {
-                Kernel.check(result, "queueing a signal for thread " + homeTid);
-            }
-        }
-    }
-
-    private long writeSignalInfo(byte[] info) {
-        Injection.Payload payload = process.injection().new Payload();
-        long at = payload.add(SignalInfo.hideCode(info));
-        payload.write();
-        return at;
-    }
-
-    /**
-     * Returns the overrun counts of the program's timers: how often each timer expired at home while its last signal
-     * was still pending here.
-     */
-    public TimerOverruns overruns() {
-        return overruns;
+    /** Returns the means to queue signals in the body. */
+    public BodySignals signals() {
+        return signals;
     }
 
     /**
@@ -393,23 +347,9 @@ public final class Body implements AutoCloseable {
     public void restore(ProcessImage image) {
         tracer.run(() -> {
             process.batch(process.leader(), MemoryViews.unmapSteps(image.openMemory()));
-            queueCaughtTimerSignals();
-            restorePendingSignals(image.threadsOnly());
+            signals.putBack(image.threadsOnly());
             new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image)).restoreRegisters();
         });
-    }
-
-    /**
-     * Queues the timer signals again that were caught when the body was stopped. A newer signal of the same timer may
-     * be pending by now. Both must be merged, because the kernel would drop one of them with its overruns.
-     */
-    private void queueCaughtTimerSignals() {
-        for (TracedProcess.PendingSignal caught : List.copyOf(process.stash())) {
-            if (caught.tid() == 0 && SignalInfo.timerId(caught.info()) >= 0) {
-                process.stash().remove(caught);
-                queueSignal(caught.info());
-            }
-        }
     }
 
     @Override

@@ -156,7 +156,7 @@ public final class Capture {
         if (InterruptedTransfers.hasTransferred(stopped) && !isSignalled(tid, hostTid, mask)) {
             continuedCalls.noteTransfer(tid, stopped);
         }
-        if (prepareRestart(registers)) {
+        if (prepareRestart(registers, CallMask.blocksMore(process, hostTid, registers))) {
             continuedCalls.noteWait(tid, stopped, registers);
         }
         abortSequence(registers, rseq[0]);
@@ -196,12 +196,12 @@ public final class Capture {
 
     /**
      * Prepares an interrupted call for the kernel that runs the thread next. That kernel repeats the call, or ends it
-     * with EINTR if a signal handler runs first (signal(7)). A call with its own signal mask is made again from the
-     * beginning instead, because only the call knows which handlers may run.
+     * with EINTR if a signal handler runs first (signal(7)).
      *
+     * @param blocksMore the result of {@link CallMask#blocksMore}; such a call is made again after the handler
      * @return whether the call was interrupted
      */
-    static boolean prepareRestart(Registers r) {
+    static boolean prepareRestart(Registers r, boolean blocksMore) {
         if (r.origRax() < 0) {
             return false;
         }
@@ -210,23 +210,12 @@ public final class Capture {
             return false;
         }
         continueSleep(r);
-        if (hasSignalMask((int) r.origRax(), r.arguments())) {
+        if (blocksMore) {
             r.rewind();
         } else if (r.rax() != -Errno.ERESTARTSYS && r.rax() != -Errno.ERESTARTNOINTR) {
             r.rax(-Errno.ERESTARTNOHAND); // other restart codes depend on state in this kernel
         }
         return true;
-    }
-
-    /** Returns whether a call has its own signal mask, which replaces the thread's mask during the call. */
-    public static boolean hasSignalMask(int nr, long[] arguments) {
-        return switch (nr) {
-            case Nr.RT_SIGSUSPEND -> true;
-            case Nr.PPOLL -> arguments[3] != 0;
-            case Nr.EPOLL_PWAIT, Nr.EPOLL_PWAIT2 -> arguments[4] != 0;
-            case Nr.PSELECT6 -> arguments[5] != 0;
-            default -> false;
-        };
     }
 
     /** Returns whether calls with this number can block until another thread or process acts. */

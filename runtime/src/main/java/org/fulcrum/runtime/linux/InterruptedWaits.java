@@ -192,9 +192,9 @@ final class InterruptedWaits {
     }
 
     /**
-     * Replaces epoll_pwait2(2) by epoll_pwait(2), whose timeout in milliseconds fits into a register. A call with its
-     * own signal mask is repeated from the beginning, perhaps after a signal handler. The handler would overwrite a
-     * timeout stored on the stack.
+     * Replaces epoll_pwait2(2) by epoll_pwait(2), whose timeout in milliseconds fits into a register. A call whose mask
+     * blocks more than its thread is repeated from the beginning, perhaps after a signal handler. The handler would
+     * overwrite a timeout stored on the stack.
      */
     static void replaceByEpollPwait(Registers r, long leftNanos) {
         r.rax(Nr.EPOLL_PWAIT);

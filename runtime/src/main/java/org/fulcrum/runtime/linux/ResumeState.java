@@ -78,21 +78,12 @@ final class ResumeState {
     private static Registers registersToRepeatCall(TracedProcess process, int tid) {
         Registers r = process.stopRegisters(tid).copy();
         boolean isInterrupted = r.origRax() >= 0 && (Errno.isRestart(r.rax()) || Capture.endedByTracer(r));
-        if (isInterrupted && Capture.hasSignalMask((int) r.origRax(), r.arguments()) && callBlocksMore(process, tid)) {
+        if (isInterrupted && CallMask.blocksMore(process, process.hostTid(tid), r)) {
             r.rewind(); // the thread resumes with its own mask, whose signals must not end the call
         } else if (Capture.endedByTracer(r)) {
             r.rax(-Errno.ERESTARTNOHAND);
         }
         return r;
-    }
-
-    /**
-     * Returns whether the mask of a thread's call blocks a signal that the thread's own mask admits. The first mask is
-     * in /proc, and ptrace(2) reports the second.
-     */
-    private static boolean callBlocksMore(TracedProcess process, int tid) {
-        int hostTid = process.hostTid(tid);
-        return (ProcFs.statusMask(hostTid, "SigBlk") & ~process.ptrace().signalMask(hostTid)) != 0;
     }
 
     /**

@@ -36,13 +36,14 @@ class UntakenCallsTest {
     void signalInterruptsCallThatHadBegun() {
         assertEquals(Errno.ERESTARTNOHAND, restartCode(true, Nr.POLL, 0, 0, 0)); // its timeout has expired
         assertEquals(Errno.ERESTARTNOHAND, restartCode(true, Nr.SEMOP, 1, 0, 1));
+        assertEquals(Errno.ERESTARTNOHAND, restartCode(true, Nr.PPOLL, 0, 0, 0, MASK));
         assertEquals(Errno.ERESTARTSYS, restartCode(true, Nr.READ, 3, 0, 1), "SA_RESTART decides");
     }
 
     /** The call's own mask may block the signal. */
     @Test
-    void callWithOwnSignalMaskIsRepeated() {
-        assertEquals(Errno.ERESTARTNOINTR, restartCode(true, Nr.PPOLL, 0, 0, 0, MASK));
+    void newCallWithOwnSignalMaskIsRepeated() {
+        assertEquals(Errno.ERESTARTNOINTR, restartCode(false, Nr.PPOLL, 0, 0, 0, MASK));
         assertEquals(Errno.ERESTARTNOINTR, restartCode(false, Nr.EPOLL_PWAIT, 3, 0, 1, -1, MASK));
     }
 }

@@ -21,7 +21,7 @@ class CaptureTest {
     @Test
     void callThatKernelRestartsStaysUnchanged() {
         Registers r = registersAfter(Nr.READ, -Errno.ERESTARTSYS);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, false);
         assertEquals(0x1002, r.rip());
         assertEquals(-Errno.ERESTARTSYS, r.rax());
         assertEquals(Nr.READ, r.origRax());
@@ -31,17 +31,16 @@ class CaptureTest {
     @Test
     void interruptedPollIsRepeatedAsPoll() {
         Registers r = registersAfter(Nr.POLL, -Errno.ERESTART_RESTARTBLOCK);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, false);
         assertEquals(-Errno.ERESTARTNOHAND, r.rax());
         assertEquals(Nr.POLL, r.origRax());
     }
 
     /** Only the call itself knows which signal handlers may run before its repetition. */
     @Test
-    void callWithOwnSignalMaskIsRewound() {
+    void callThatBlocksMoreSignalsThanItsThreadIsRewound() {
         Registers r = registersAfter(Nr.PPOLL, -Errno.ERESTARTNOHAND);
-        r.argument(3, 0x7000);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, true);
         assertEquals(0x1000, r.rip());
         assertEquals(Nr.PPOLL, r.rax());
         assertEquals(-1, r.origRax());
@@ -50,7 +49,7 @@ class CaptureTest {
     @Test
     void finishedCallKeepsItsResult() {
         Registers r = registersAfter(Nr.READ, 17);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, false);
         assertEquals(0x1002, r.rip());
         assertEquals(17, r.rax());
     }
@@ -58,7 +57,7 @@ class CaptureTest {
     @Test
     void interruptedEpollWaitIsRepeated() {
         Registers r = registersAfter(Nr.EPOLL_WAIT, -Errno.EINTR);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, false);
         assertEquals(-Errno.ERESTARTNOHAND, r.rax());
     }
 
@@ -66,7 +65,7 @@ class CaptureTest {
     @Test
     void interruptedReadIsRepeated() {
         Registers r = registersAfter(Nr.READ, -Errno.EINTR);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, false);
         assertEquals(-Errno.ERESTARTNOHAND, r.rax());
     }
 
@@ -74,14 +73,14 @@ class CaptureTest {
     @Test
     void interruptedConnectIsRepeated() {
         Registers r = registersAfter(Nr.CONNECT, -Errno.EINTR);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, false);
         assertEquals(-Errno.ERESTARTNOHAND, r.rax());
     }
 
     @Test
     void interruptedOpenIsNotRepeated() {
         Registers r = registersAfter(Nr.OPENAT, -Errno.EINTR);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, false);
         assertEquals(-Errno.EINTR, r.rax());
     }
 
@@ -90,7 +89,7 @@ class CaptureTest {
         Registers r = registersAfter(Nr.NANOSLEEP, -Errno.ERESTART_RESTARTBLOCK);
         r.argument(0, 0x5000);
         r.argument(1, 0x6000);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, false);
         assertEquals(0x6000, r.argument(0));
     }
 
@@ -100,14 +99,14 @@ class CaptureTest {
         r.argument(1, 1);
         r.argument(2, 0x5000);
         r.argument(3, 0x6000);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, false);
         assertEquals(0x5000, r.argument(2));
     }
 
     @Test
     void threadOutsideSystemCallStaysUnchanged() {
         Registers r = registersAfter(-1, -Errno.ERESTARTSYS);
-        Capture.prepareRestart(r);
+        Capture.prepareRestart(r, false);
         assertEquals(0x1002, r.rip());
     }
 }
