@@ -115,7 +115,8 @@ public final class NodeRuntime {
     public void awaitPaused() {
         long deadline = System.nanoTime() + JOIN_TIMEOUT_NANOS;
         find();
-        while (!ProcFs.threads((int) pid).stream().allMatch(tid -> ProcFs.state(tid).orElse('T') == 'T')) {
+        while (!ProcFs.threads((int) pid).stream()
+                .allMatch(tid -> ProcFs.state(tid).orElse('T') == 'T')) {
             pollOrFail(deadline, "was not paused within 60 s");
         }
     }

@@ -10,7 +10,6 @@ import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
-import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -31,6 +30,12 @@ public final class HomeProcess implements AutoCloseable {
 
     /** The process's descriptor table, read while the process is captured and sent; null before that. */
     private volatile @Nullable CompletableFuture<DescriptorTable> descriptors;
+
+    /** The state with which the threads resume if the move is cancelled. */
+    private @Nullable ResumeState resumeState;
+
+    private @Nullable HomeRebuild rebuild;
+    private boolean detached;
 
     private HomeProcess(Tracer tracer, TracedProcess process, SleepTimes sleeps) {
         this.tracer = tracer;
@@ -254,9 +259,6 @@ public final class HomeProcess implements AutoCloseable {
         restoreThreads(state);
     }
 
-    /** The state with which the threads resume if the move is cancelled. */
-    private @Nullable ResumeState resumeState;
-
     /** Returns the pages that must be transferred to the host. */
     public List<PageRun> changedPages(ProcessImage image, Map<Vma, Long> missingFiles) {
         return PageScan.changedPages(process.pid(), image.mappings(), missingFiles);
@@ -359,42 +361,28 @@ public final class HomeProcess implements AutoCloseable {
         detached = true;
     }
 
-    private boolean detached;
-
     /** Creates the memory mappings of the body in the returning process. */
     public void layOut(ProcessImage image, List<PageRun> runs) {
         tracer.run(() -> {
             process.call(process.leader(), Nr.MUNLOCKALL); // the program may have unlocked memory while it was away
             room.make(image);
-            readFiles = new ReadOnlyFiles(process);
-            // The library is searched now, because the mappings of the body may lack the names of files.
-            usageHooks = new UsageHooks(
-                    process, CLibrary.of(process.mappings(), image.memoryMap().getFirst()));
-            MemoryLayout memory = new MemoryLayout(
-                    process, image, runs, List.of(), new HomeVdso(process, HomeVdso.localImage(), image.mappings()));
-            memory.createMappings(Optional.empty());
-            layout = memory;
+            rebuild = new HomeRebuild(process, image, runs);
         });
     }
 
-    private @Nullable MemoryLayout layout;
-
-    private @Nullable ReadOnlyFiles readFiles;
-
-    private @Nullable UsageHooks usageHooks;
+    private HomeRebuild rebuild() {
+        return Objects.requireNonNull(rebuild, "the memory is not laid out yet");
+    }
 
     /** Receives the body's pages into the mappings that {@link #layOut} has created. */
     public void receive(StreamSocket socket, LongConsumer progress) throws IOException {
-        List<PageRun> destination = tracer.call(Objects.requireNonNull(layout)::destination);
+        List<PageRun> destination = tracer.call(rebuild()::destination);
         PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.RECEIVE, destination, progress);
     }
 
     /** Gives the mappings their final protections and files. All pages must have arrived. */
     public void finishMemory(ProcessImage captured) {
-        tracer.run(() -> {
-            Objects.requireNonNull(layout).finish();
-            Objects.requireNonNull(readFiles).restore(captured);
-        });
+        tracer.run(() -> rebuild().finishMemory(captured));
     }
 
     /**
@@ -404,16 +392,7 @@ public final class HomeProcess implements AutoCloseable {
      */
     public void resume(ProcessImage captured, ProcessUsage usedAway, CrashRecord record) {
         tracer.run(() -> {
-            ProcessImage image = new UnstartedTransfers(process)
-                    .withBegunTransfers(new InterruptedWaits(process).withTimeoutsAfterMove(captured));
-            if (usageHooks != null) {
-                image = usageHooks.install(image, usedAway);
-            }
-            ThreadRebuild threads = new ThreadRebuild(process, image);
-            threads.restoreSignalActions(true);
-            threads.restoreKernelState();
-            new ThreadTimers(process).start(image);
-            new SettingsCalls(process).apply(process.leader(), image.settings());
+            ProcessImage image = rebuild().restoreState(captured, usedAway);
             SignalRequeue signals = new SignalRequeue(process);
             signals.clearTable();
             // This is the commit: from now on, the program is the process at home and no longer the body on the host.

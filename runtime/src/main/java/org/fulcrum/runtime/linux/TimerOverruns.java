@@ -52,9 +52,7 @@ public final class TimerOverruns {
 
     /** Records the timer signals that came with the image of the process and are pending. */
     void recordPending(ProcessImage image) {
-        List<byte[]> all = new ArrayList<>(image.pending());
-        image.threads().forEach(t -> all.addAll(t.pending()));
-        mergeByTimer(all).stream()
+        mergeByTimer(image.allPending().toList()).stream()
                 .filter(info -> SignalInfo.timerId(info) >= 0)
                 .forEach(info -> timers.put(SignalInfo.timerId(info), new Counts(SignalInfo.overrun(info), 0)));
     }

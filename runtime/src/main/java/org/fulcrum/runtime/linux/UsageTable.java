@@ -112,7 +112,7 @@ final class UsageTable {
     void setRawLead(long nanos) {
         if (readLong(RAW_LEAD) == 0) {
             writeLong(RAW_LEAD, nanos == 0 ? 1 : nanos); // 0 means that no lead is set
-            writeLong(VERSION, readLong(VERSION) + 1);
+            raiseVersion();
         }
     }
 
@@ -142,6 +142,10 @@ final class UsageTable {
 
     private void setOwner(int pid) {
         writeLong(PID, pid);
+        raiseVersion();
+    }
+
+    private void raiseVersion() {
         writeLong(VERSION, readLong(VERSION) + 1);
     }
 

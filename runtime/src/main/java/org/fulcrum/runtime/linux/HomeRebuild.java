@@ -1,0 +1,60 @@
+package org.fulcrum.runtime.linux;
+
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.platform.CLibrary;
+import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessUsage;
+
+/**
+ * Gives a returning process the memory and the state of its body. {@link HomeProcess} then commits the move and resumes
+ * the threads. Confined to the tracer thread.
+ */
+final class HomeRebuild {
+    private final TracedProcess process;
+    private final ReadOnlyFiles readFiles;
+    private final UsageHooks usageHooks;
+    private final MemoryLayout layout;
+
+    /** Creates the memory mappings of the body in the process. */
+    HomeRebuild(TracedProcess process, ProcessImage image, List<PageRun> runs) {
+        this.process = process;
+        readFiles = new ReadOnlyFiles(process);
+        // The library is searched now, because the mappings of the body may lack the names of files.
+        usageHooks = new UsageHooks(
+                process, CLibrary.of(process.mappings(), image.memoryMap().getFirst()));
+        layout = new MemoryLayout(
+                process, image, runs, List.of(), new HomeVdso(process, HomeVdso.localImage(), image.mappings()));
+        layout.createMappings(Optional.empty());
+    }
+
+    /** Returns the addresses that receive the body's pages. */
+    List<PageRun> destination() {
+        return layout.destination();
+    }
+
+    /** Gives the mappings their final protections and files. All pages must have arrived. */
+    void finishMemory(ProcessImage captured) {
+        layout.finish();
+        readFiles.restore(captured);
+    }
+
+    /**
+     * Restores signal actions, timers, clocks and settings. Must follow {@link #finishMemory}.
+     *
+     * @param usedAway usage of the program that this node's kernel has not counted
+     * @return the image with the registers with which the threads must resume
+     */
+    ProcessImage restoreState(ProcessImage captured, ProcessUsage usedAway) {
+        ProcessImage continued = new UnstartedTransfers(process)
+                .withBegunTransfers(new InterruptedWaits(process).withTimeoutsAfterMove(captured));
+        ProcessImage image = usageHooks.install(continued, usedAway);
+        ThreadRebuild threads = new ThreadRebuild(process, image);
+        threads.restoreSignalActions(true);
+        threads.restoreKernelState();
+        new ThreadTimers(process).start(image);
+        new SettingsCalls(process).apply(process.leader(), image.settings());
+        return image;
+    }
+}
