@@ -34,6 +34,14 @@
 #define MSG_NOSIGNAL 0x4000
 #define EINTR 4
 #define SIGKILL 9
+#define FIRST_REAL_TIME_SIGNAL 32
+#define SI_TIMER (-2)
+
+/* Indexes of the fields of a siginfo, as an array of int. */
+#define INFO_SIGNAL 0
+#define INFO_CODE 2
+#define INFO_TIMER 4
+#define INFO_OVERRUN 5
 
 static inline long execute(const struct parasite_call *c)
 {
@@ -74,6 +82,23 @@ static inline long spawn(long clone_args, long size)
 }
 
 /*
+ * Adds the expirations in a timer's newer signal to its older signal. A queue accepts a standard signal only once, so
+ * the kernel will drop the newer one.
+ */
+static inline void add_overruns(struct parasite_queue *queue, const int *newer)
+{
+    if (newer[INFO_SIGNAL] >= FIRST_REAL_TIME_SIGNAL || newer[INFO_CODE] != SI_TIMER)
+        return;
+    for (long i = 0; i < queue->count; i++) {
+        int *older = queue->infos[i];
+        if (older[INFO_CODE] == SI_TIMER && older[INFO_TIMER] == newer[INFO_TIMER]) {
+            older[INFO_OVERRUN] += 1 + newer[INFO_OVERRUN];
+            return;
+        }
+    }
+}
+
+/*
  * Puts signals back into a queue. If a runtime has died during this work, the next call continues at the same point.
  * Returns 0 or a negative errno.
  */
@@ -85,12 +110,13 @@ static inline long requeue(struct parasite_queue *queue)
         int *info = queue->infos[queue->count];
         if (call6(NR_rt_sigtimedwait, (long)&queue->numbers, (long)info, (long)no_wait, sizeof(long), 0, 0) < 0)
             break;
+        add_overruns(queue, info);
     }
     queue->taken = 1;
     for (; queue->queued < queue->count; queue->queued++) {
         int *info = queue->infos[queue->queued];
-        long result = queue->tid ? call6(NR_rt_tgsigqueueinfo, pid, queue->tid, info[0], (long)info, 0, 0)
-                                 : call6(NR_rt_sigqueueinfo, pid, info[0], (long)info, 0, 0, 0);
+        long result = queue->tid ? call6(NR_rt_tgsigqueueinfo, pid, queue->tid, info[INFO_SIGNAL], (long)info, 0, 0)
+                                 : call6(NR_rt_sigqueueinfo, pid, info[INFO_SIGNAL], (long)info, 0, 0, 0);
         if (result < 0)
             return result;
     }

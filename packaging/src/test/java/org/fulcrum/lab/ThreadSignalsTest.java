@@ -1,15 +1,18 @@
 package org.fulcrum.lab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.time.Duration;
+import org.fulcrum.runtime.move.FaultPoint;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests signals that the threads of a guest send to each other, and the end of its first thread. */
+/** Tests the signals of a guest with several threads, and the end of its first thread. */
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.guest")
@@ -39,6 +42,43 @@ class ThreadSignalsTest {
         lab.fulcrum("n1", "migrate", program.inputReader().readLine(), "n2").requireSuccess();
         program.getOutputStream().close();
         assertEquals("40 waits ended with the signal", program.inputReader().readLine());
+        assertEquals(0, program.waitFor());
+    }
+
+    /** One signal of the timer is pending in the body, and a second one at home. */
+    @Test
+    void homecomingWithThreadsLosesNoExpirationOfATimer() throws IOException, InterruptedException {
+        String script = """
+                import ctypes, os, signal, struct, sys, threading, time
+                libc, timer, PERIOD = ctypes.CDLL(None), ctypes.c_void_p(), 250_000_000
+                signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGALRM])
+                threading.Thread(target=signal.pause, daemon=True).start()
+                assert libc.timer_create(time.CLOCK_MONOTONIC, None, ctypes.byref(timer)) == 0
+                print(os.getpid(), flush=True)
+                sys.stdin.readline()
+                assert libc.timer_settime(timer, 0, struct.pack("4q", 0, PERIOD, 0, PERIOD), None) == 0
+                began = time.monotonic_ns()
+                while not signal.sigpending():
+                    time.sleep(0.01)
+                print("pending", flush=True)
+                sys.stdin.readline()
+                missing = (time.monotonic_ns() - began) // PERIOD
+                while info := signal.sigtimedwait([signal.SIGALRM], 0):
+                    missing -= 1 + info.si_uid  # si_overrun has the same offset
+                print(missing)
+                """;
+        Process program = lab.startCommand("n1", "fulcrum", "run", "--no-auto", "--", "/usr/bin/python3", "-c", script);
+        String pid = program.inputReader().readLine();
+        lab.fulcrum("n1", "migrate", pid, "n2").requireSuccess();
+        program.outputWriter().append('\n').flush();
+        assertEquals("pending", program.inputReader().readLine());
+        HeldMove move = new HeldMove(lab, Integer.parseInt(pid), "n1", FaultPoint.RETURN_STOPPED);
+        Thread.sleep(Duration.ofSeconds(5));
+        move.finish();
+        program.getOutputStream().close();
+        int missing = Integer.parseInt(program.inputReader().readLine());
+        // An expiration while the program is being stopped may be lost (docs/system-calls.md).
+        assertTrue(missing <= 4, () -> missing + " expirations are lost");
         assertEquals(0, program.waitFor());
     }
 
