@@ -33,6 +33,9 @@ public final class DrainPreview {
     /** The reason why a program cannot move to its planned target. */
     private record Blocker(String text, boolean dependsOnTarget) {}
 
+    /** The question whether a program can move to a target. */
+    private record Question(String process, String target) {}
+
     /** Creates the preview for a node. */
     public DrainPreview(BalanceInputs inputs, Engine engine, MoveOrders moves) {
         this.inputs = inputs;
@@ -49,10 +52,12 @@ public final class DrainPreview {
     public DrainPlan plan() {
         List<ProcessKey> programs = targets.programsHere();
         Map<String, Set<String>> failedTargets = new HashMap<>();
+        Map<Question, CompletableFuture<Optional<Blocker>>> asked = new HashMap<>();
         for (int round = 1; ; round++) {
             DrainSteps drain = targets.select(programs, 0, failedTargets);
-            List<CompletableFuture<Optional<Blocker>>> answers =
-                    drain.steps().stream().map(this::blocker).toList();
+            List<CompletableFuture<Optional<Blocker>>> answers = drain.steps().stream()
+                    .map(step -> asked.computeIfAbsent(new Question(step.process(), step.to()), this::blocker))
+                    .toList();
             boolean hasNewRefusal = false;
             for (int i = 0; i < answers.size(); i++) {
                 Decision step = drain.steps().get(i);
@@ -89,8 +94,8 @@ public final class DrainPreview {
         return new DrainPlan(inputs.self(), departures, staying, deputies(), drain.seconds());
     }
 
-    private CompletableFuture<Optional<Blocker>> blocker(Decision step) {
-        return moves.explain(NodeViews.processKey(step.process()), step.to())
+    private CompletableFuture<Optional<Blocker>> blocker(Question question) {
+        return moves.explain(NodeViews.processKey(question.process()), question.target())
                 .handle((verdict, failed) -> failed != null
                         ? Optional.of(new Blocker(NodeDrain.messageOf(failed), false))
                         : blocker(verdict));
