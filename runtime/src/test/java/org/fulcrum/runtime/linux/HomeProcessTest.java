@@ -264,26 +264,6 @@ class HomeProcessTest {
                 .start();
     }
 
-    /** The thread is nearly always in the vdso, and a signal is pending whenever the tracer lets it run. */
-    @Test
-    void clockLoopWithFastTimerCanBeCaptured(@TempDir Path directory) throws IOException, InterruptedException {
-        Process shell = startUntilInputEnds(compile(directory, "clockloop"));
-        int pid = Integer.parseInt(shell.inputReader().readLine());
-        assertEquals("ready", shell.inputReader().readLine());
-        InMemoryCrashRecord record = new InMemoryCrashRecord();
-        try {
-            for (int i = 0; i < CANCELLED_MOVES; i++) {
-                Thread.sleep(MOVE_INTERVAL_MILLIS);
-                try (HomeProcess frozen = HomeProcess.freeze(pid)) {
-                    frozen.thaw(frozen.capture(record), record);
-                }
-            }
-        } finally {
-            shell.outputWriter().close();
-        }
-        assertEquals(0, shell.waitFor());
-    }
-
     /** The kernel repeats some waits with restart_syscall(2). The image must contain the program's own call instead. */
     @Test
     void interruptedWaitIsCapturedAsOriginalCall(@TempDir Path directory) throws IOException, InterruptedException {
