@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.LastMove;
@@ -40,6 +41,7 @@ public final class PeerEstimates {
     private volatile Map<ProcessKey, Long> missingFileBytes = Map.of();
     private final Throughput throughput = new Throughput();
     private final Map<PossibleMove, Refusal> refused = new HashMap<>();
+    private OptionalLong lastMoveEndMillis = OptionalLong.empty();
 
     private record PossibleMove(String process, String node) {}
 
@@ -96,11 +98,23 @@ public final class PeerEstimates {
     /** Stores that a process has arrived at a node, or that the node has reserved a place for it. */
     synchronized void sent(String node, ProcessView process) {
         sentProcesses.sent(node, process, clockMillis.getAsLong());
+        lastMoveEndMillis = OptionalLong.of(clockMillis.getAsLong());
     }
 
     /** Stores that a process was not moved. */
     synchronized void notSent(String process) {
         sentProcesses.remove(process);
+        lastMoveEndMillis = OptionalLong.of(clockMillis.getAsLong());
+    }
+
+    /**
+     * Returns whether the automatic moves of this node no longer distort the figures. The work of a move counts as load
+     * of both nodes, and a process may count twice while it moves.
+     */
+    synchronized boolean areSettled() {
+        long now = clockMillis.getAsLong();
+        return !sentProcesses.hasMovingProcess()
+                && lastMoveEndMillis.stream().allMatch(end -> now - end > Steering.AVERAGE_MILLIS);
     }
 
     /**

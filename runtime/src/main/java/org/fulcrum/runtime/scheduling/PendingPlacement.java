@@ -46,6 +46,7 @@ final class PendingPlacement {
     private long startNanos;
     private int retries;
     private int idleChecks;
+    private boolean postponed;
 
     /** The next step for the program. */
     enum State {
@@ -80,6 +81,15 @@ final class PendingPlacement {
 
     boolean requestedByUser() {
         return requestedByUser;
+    }
+
+    /** Marks that the program stays at home only until the figures of the nodes have settled. */
+    void postpone() {
+        postponed = true;
+    }
+
+    boolean isPostponed() {
+        return postponed;
     }
 
     /** Counts a repeated attempt. Returns the number of repeated attempts before this one. */

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * asked for it. If the policy allows it, this also applies to all other programs that use enough CPU time.
  *
  * <p>The programs are placed one after another. Each placed program counts as load for the next one, so programs that
- * start together do not all go to the same node. A program with no better node keeps running at home. Thread-safe.
+ * start together do not all go to the same node. A program with no better node keeps running at home. If other moves
+ * have distorted the figures for that decision, it is repeated when they have settled. Thread-safe.
  */
 public final class Placement implements AutoCloseable {
     /** Max number of programs that wait to be placed. Further programs stay at home. */
@@ -57,7 +58,7 @@ public final class Placement implements AutoCloseable {
     /** Time for which a loading program is not moved after it has used a processor, in milliseconds. */
     private static final long LOADING_STAY_MILLIS = 1_000;
 
-    /** Max number of nodes that are tried for one program. */
+    /** Max number of nodes that may refuse one program. A refusal because of a change in load does not count. */
     private static final int MAX_TRIES = 3;
 
     /** Assumed CPU demand of a new program, in cores. */
@@ -141,13 +142,14 @@ public final class Placement implements AutoCloseable {
     private void checkAll() {
         Map<ProcessKey, Engine.HomeProcess> homes =
                 engine.homeProcesses().stream().collect(Collectors.toMap(Engine.HomeProcess::key, home -> home));
-        List.copyOf(waiting).forEach(program -> check(program, Optional.ofNullable(homes.get(program.key()))));
+        boolean settled = inputs.estimates().areSettled();
+        List.copyOf(waiting).forEach(program -> check(program, Optional.ofNullable(homes.get(program.key())), settled));
     }
 
     /** Checks one program. An error ends only the placement of this program, not of the others. */
-    private void check(PendingPlacement program, Optional<Engine.HomeProcess> home) {
+    private void check(PendingPlacement program, Optional<Engine.HomeProcess> home, boolean settled) {
         try {
-            if (checkAndPlace(program, home)) {
+            if (checkAndPlace(program, home, settled)) {
                 waiting.remove(program);
             }
         } catch (OperatorException | RuntimeException e) {
@@ -160,22 +162,25 @@ public final class Placement implements AutoCloseable {
         }
     }
 
-    private boolean checkAndPlace(PendingPlacement program, Optional<Engine.HomeProcess> home)
+    /** Returns whether the program no longer waits. */
+    private boolean checkAndPlace(PendingPlacement program, Optional<Engine.HomeProcess> home, boolean settled)
             throws OperatorException {
-        PendingPlacement.State state = home.map(program::check).orElse(PendingPlacement.State.DONE);
-        switch (state) {
-            case WAITING -> {}
-            case LOADING ->
+        return switch (home.map(program::check).orElse(PendingPlacement.State.DONE)) {
+            case WAITING -> false;
+            case LOADING -> {
                 inputs.estimates()
                         .addShortStayReason(
                                 program.key().toString(), "it is still loading its files", LOADING_STAY_MILLIS);
-            case READY -> place(program, assumedProcess(home.orElseThrow()));
-            case DONE -> {}
-        }
-        return state == PendingPlacement.State.READY || state == PendingPlacement.State.DONE;
+                yield false;
+            }
+            case READY -> (settled || !program.isPostponed()) && place(program, assumedProcess(home.orElseThrow()));
+            case DONE -> true;
+        };
     }
 
-    private void place(PendingPlacement program, ProcessView process) throws OperatorException {
+    /** Returns false if the decision is postponed. */
+    private boolean place(PendingPlacement program, ProcessView process) throws OperatorException {
+        boolean settled = inputs.estimates().areSettled();
         List<MemberTable.Row<NodeReport>> members =
                 inputs.partnerSites().attached(inputs.rows().get());
         NodeView here = currentLoad(inputs.ownReport(members), program.key());
@@ -187,12 +192,16 @@ public final class Placement implements AutoCloseable {
                 inputs.partnerSites().rules(members),
                 inputs.parameters().get());
         String to = choice.node().orElse(inputs.self());
-        if (to.equals(inputs.self())) {
-            LOG.info(LogEvent.PLACEMENT_SKIPPED, "{} starts at home: {}", program.key(), choice.reason());
-        } else {
+        if (!to.equals(inputs.self())) {
             leaving.add(program.key());
             startMove(program, process, to, choice.reason(), pace(candidates, to, process));
+            return true;
         }
+        if (!program.isPostponed()) {
+            LOG.info(LogEvent.PLACEMENT_SKIPPED, "{} starts at home: {}", program.key(), choice.reason());
+        }
+        program.postpone();
+        return settled;
     }
 
     /**
@@ -305,7 +314,9 @@ public final class Placement implements AutoCloseable {
         } else {
             inputs.estimates().addRefusal(process.id(), to, text);
         }
-        if (tryOtherNode && program.countRetry() + 1 < MAX_TRIES) {
+        boolean onlyLoad = result instanceof MoveResult.Refused refused
+                && refused.reasons().stream().allMatch(Reservation::dependsOnLoad);
+        if (onlyLoad || tryOtherNode && program.countRetry() + 1 < MAX_TRIES) {
             boolean unusedRoom = arrivals.offer(program);
         }
     }

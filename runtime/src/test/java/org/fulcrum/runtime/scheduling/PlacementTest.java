@@ -53,6 +53,7 @@ class PlacementTest {
     private final AtomicLong clock = new AtomicLong(1_000_000);
     private final PeerEstimates estimates = new PeerEstimates(clock::get);
     private volatile boolean movesNeverEnd;
+    private volatile String refusalCode = "no-memory";
     private volatile Parameters parameters = policy("manual");
     private final BalanceInputs inputs = new BalanceInputs(
             "n1", () -> rows, () -> parameters, new PartnerSites("a", List.of(), false, Set::of), estimates);
@@ -70,7 +71,7 @@ class PlacementTest {
             }
             return CompletableFuture.completedFuture(
                     fullNodes.contains(node)
-                            ? new MoveResult.Refused(List.of(Reason.blocker("no-memory", node + " has none")))
+                            ? new MoveResult.Refused(List.of(Reason.blocker(refusalCode, node + " is full")))
                             : new MoveResult.Moved(new LastMove("n1", node, 1, 1, 1)));
         }
 
@@ -275,6 +276,45 @@ class PlacementTest {
         Await.until("three nodes are asked", () -> orders.size() == 3);
         Thread.sleep(PLACEMENT_MILLIS);
         assertEquals(List.of("n2", "n3", "n4"), targets());
+    }
+
+    /** The runtime of a target may itself cause a short load, for example while it compiles its code. */
+    @Test
+    void programThatWasRefusedBecauseOfLoadIsOfferedAgain() throws Exception {
+        refusalCode = "unwelcome";
+        setReport("n1", 4);
+        Stream.of("n2", "n3", "n4", "n5").forEach(name -> setReport(name, 0));
+        fullNodes.addAll(List.of("n2", "n3", "n4", "n5"));
+        placement.start();
+        launch(ProcessTerms.Change.NONE, true);
+        Await.until("all nodes are asked", () -> orders.size() == 4);
+        Thread.sleep(PLACEMENT_MILLIS);
+        assertEquals(4, orders.size());
+        fullNodes.clear();
+        clock.addAndGet(2 * Steering.AVERAGE_MILLIS);
+        Await.until("a node is asked again", () -> orders.size() == 5);
+    }
+
+    @Test
+    void decisionToStayIsRepeatedOnceAfterOtherMoves() throws Exception {
+        setReport("n1", 2);
+        setReport("n2", 0);
+        placement.start();
+        launch(ProcessTerms.Change.NONE, true);
+        Await.until("the first move is ordered", () -> orders.size() == 1);
+        setReport("n2", 5);
+        launch(ProcessTerms.Change.NONE, true);
+        Thread.sleep(2 * PLACEMENT_MILLIS);
+        setReport("n2", 1);
+        clock.addAndGet(2 * Steering.AVERAGE_MILLIS);
+        Await.until("the second move is ordered", () -> orders.size() == 2);
+        setReport("n2", 5);
+        clock.addAndGet(2 * Steering.AVERAGE_MILLIS);
+        launch(ProcessTerms.Change.NONE, true);
+        Thread.sleep(2 * PLACEMENT_MILLIS);
+        setReport("n2", 0);
+        Thread.sleep(PLACEMENT_MILLIS);
+        assertEquals(2, orders.size(), "a decision with settled figures is final");
     }
 
     /** The program needs avx2, like all programs of the test engine. */

@@ -45,6 +45,11 @@ public final class SentProcesses {
         sent.add(latest);
     }
 
+    /** Returns whether a move has begun and has not ended. */
+    public boolean hasMovingProcess() {
+        return sent.stream().anyMatch(SentProcess::moving);
+    }
+
     /** Removes a process, because it was not moved or has ended. */
     public void remove(String process) {
         sent.removeIf(s -> s.process.id().equals(process));
