@@ -1,8 +1,7 @@
 /*
- * Code that adds the resources used on other nodes to the figures of a program that has come home. The home node's
- * kernel has not counted them, and offers no way to add them. So the runtime copies this code into the program, and
- * makes the C library call it (linux/UsageHooks.java). The same code keeps CLOCK_MONOTONIC_RAW from jumping between
- * machines.
+ * Code that adds the resources used on other nodes to the figures of a program that has moved. The kernel has not
+ * counted them, and offers no way to add them. So the runtime copies this code into the program, and makes the C
+ * library call it (linux/UsageHooks.java). The same code keeps CLOCK_MONOTONIC_RAW from jumping between machines.
  *
  * The code stays in the program and moves with it. It uses no libc and is position independent. The offsets of its
  * entries and of its table are fixed (usage.lds, linux/UsageTable.java).
@@ -32,6 +31,7 @@
 #define CPUCLOCK_PROF 0
 #define CPUCLOCK_VIRT 1
 #define CPUCLOCK_SCHED 2
+#define CPUCLOCK_DEVICE 3
 
 #define SECOND_MICROS 1000000L
 #define SECOND_NANOS 1000000000L
@@ -57,7 +57,7 @@ struct ticks {
     long system;
 };
 
-/* Resources that the home node's kernel has not counted. */
+/* Resources that this node's kernel has not counted. Negative if it has counted more work for building a body. */
 struct missing {
     long tid; /* 0 for the whole process */
     long clock_nanos;
@@ -70,7 +70,7 @@ struct missing {
  */
 struct table {
     long version;
-    long pid; /* 0 on a host, whose runtime adds the usage itself; a child of fork has another pid, and adds nothing */
+    long pid; /* in other processes, such as a child of fork, the code adds nothing */
     long (*vdso_clock_gettime)(int, struct time *);
     long raw_lead_nanos; /* unless 0, CLOCK_MONOTONIC_RAW is CLOCK_MONOTONIC plus this time */
     long count;
@@ -92,11 +92,26 @@ static inline long table_version(void)
     return version;
 }
 
+/*
+ * Makes a call that this node's kernel answers with its own count. A body's seccomp filter knows the address of this
+ * instruction. The host's runtime answers the same calls from other addresses, and adds the missing usage itself.
+ */
+__attribute__((naked, noinline, section(".entry.2local"))) static long local_call(
+    __attribute__((unused)) long first, __attribute__((unused)) long second, __attribute__((unused)) long nr)
+{
+    __asm__("mov %rdx, %rax\n\t"
+            "syscall\n\t"
+            "ret");
+}
+
+static inline int is_enabled(void)
+{
+    return usage_table.pid != 0 && usage_table.pid == call2(NR_getpid, 0, 0);
+}
+
 /* Returns the entry of a thread, or that of the process for tid 0. Returns a null pointer if nothing must be added. */
 static const struct missing *find(long tid)
 {
-    if (usage_table.pid == 0 || usage_table.pid != call2(NR_getpid, 0, 0))
-        return 0;
     for (long i = 0; i < usage_table.count; i++)
         if (usage_table.entries[i].tid == tid)
             return &usage_table.entries[i];
@@ -110,28 +125,33 @@ static inline long micros(struct time time)
 
 static inline void add(struct time *time, long fraction, long per_second)
 {
-    long sum = time->fraction + fraction;
-    time->seconds += sum / per_second;
-    time->fraction = sum % per_second;
+    long sum = time->seconds * per_second + time->fraction + fraction;
+    time->seconds = sum < 0 ? 0 : sum / per_second;
+    time->fraction = sum < 0 ? 0 : sum % per_second;
+}
+
+/* Returns whether a processor clock belongs to this process or to one of its threads. */
+static inline int is_own(int clock)
+{
+    long owner = CPUCLOCK_OWNER(clock);
+    return clock >= 0 || ((clock & CPUCLOCK_KIND) != CPUCLOCK_DEVICE &&
+                          (clock & CPUCLOCK_OF_THREAD || owner == 0 || owner == usage_table.pid));
 }
 
 static long missing_nanos(int clock)
 {
     long kind = clock < 0 ? clock & CPUCLOCK_KIND : CPUCLOCK_SCHED;
     long owner = clock < 0 ? CPUCLOCK_OWNER(clock) : 0;
-    const struct missing *missing = 0;
+    int of_thread = clock < 0 ? clock & CPUCLOCK_OF_THREAD : clock == CLOCK_THREAD_CPUTIME_ID;
+    const struct missing *missing = find(!of_thread ? 0 : owner ? owner : call2(NR_gettid, 0, 0));
 
-    if (clock < 0 ? clock & CPUCLOCK_OF_THREAD : clock == CLOCK_THREAD_CPUTIME_ID)
-        missing = find(owner ? owner : call2(NR_gettid, 0, 0));
-    else if (owner == 0 || owner == usage_table.pid)
-        missing = find(0);
     if (!missing)
         return 0;
     if (kind == CPUCLOCK_PROF)
         return (micros(missing->usage.user) + micros(missing->usage.system)) * MICRO_NANOS;
     if (kind == CPUCLOCK_VIRT)
         return micros(missing->usage.user) * MICRO_NANOS;
-    return kind == CPUCLOCK_SCHED ? missing->clock_nanos : 0;
+    return missing->clock_nanos;
 }
 
 __attribute__((noinline)) static long read_processor_clock(int clock, struct time *time)
@@ -139,8 +159,9 @@ __attribute__((noinline)) static long read_processor_clock(int clock, struct tim
     long version, result;
     do {
         version = table_version();
-        result = call2(NR_clock_gettime, clock, (long)time);
-        if (result == 0)
+        if (!is_own(clock) || !is_enabled())
+            result = call2(NR_clock_gettime, clock, (long)time);
+        else if ((result = local_call(clock, (long)time, NR_clock_gettime)) == 0)
             add(time, missing_nanos(clock), SECOND_NANOS);
     } while (version != table_version());
     return result;
@@ -164,8 +185,10 @@ __attribute__((noinline)) static long read_raw_clock(struct time *time)
 
 static long read_usage(int who, struct rusage *usage)
 {
-    long result = call2(NR_getrusage, who, (long)usage);
-    if (result != 0 || (who != RUSAGE_SELF && who != RUSAGE_THREAD))
+    if ((who != RUSAGE_SELF && who != RUSAGE_THREAD) || !is_enabled())
+        return call2(NR_getrusage, who, (long)usage);
+    long result = local_call(who, (long)usage, NR_getrusage);
+    if (result != 0)
         return result;
     const struct missing *missing = find(who == RUSAGE_THREAD ? call2(NR_gettid, 0, 0) : 0);
     if (missing) {
@@ -179,12 +202,12 @@ static long read_usage(int who, struct rusage *usage)
     return 0;
 }
 
-/* Rounds the sum to ticks. The sum of two rounded times could be one tick lower than the last result on the host. */
+/* Rounds the sum to ticks. The sum of two rounded times could be one tick lower than the last result on another node. */
 static long read_ticks(struct ticks *ticks)
 {
     struct rusage usage;
     long result = call2(NR_times, (long)ticks, 0);
-    if (ticks && result != -EFAULT && find(0) && read_usage(RUSAGE_SELF, &usage) == 0) {
+    if (ticks && result != -EFAULT && is_enabled() && read_usage(RUSAGE_SELF, &usage) == 0) {
         ticks->user = micros(usage.user) / TICK_MICROS;
         ticks->system = micros(usage.system) / TICK_MICROS;
     }

@@ -1,6 +1,6 @@
 /*
- * The layout of the mapping with the code of usage.c: a marker of 16 bytes, the two entries, the other code, the jumps
- * that the runtime writes, and the table.
+ * The layout of the mapping with the code of usage.c: a marker of 16 bytes, the two entries, the other code, the call
+ * that a body's filter allows, the jumps that the runtime writes, and the table.
  */
 SECTIONS
 {
@@ -9,6 +9,7 @@ SECTIONS
         . = 0x10; *(.entry.0clock)
         . = 0x80; *(.entry.1call)
         *(.text .text.*)
+        . = 0xbf0; *(.entry.2local)
     }
     ASSERT(. <= 0xc00, "the code overlaps the jumps")
     .forbidden : { *(.data .data.* .bss .bss.* .rodata .rodata.* .got .got.*) }

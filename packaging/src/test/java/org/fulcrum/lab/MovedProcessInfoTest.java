@@ -117,6 +117,17 @@ class MovedProcessInfoTest {
         assertTrue(output.endsWith(": the thread has it\n"), output);
     }
 
+    /** The runtime itself causes traps in the program, and the kernel resets an ignored SIGTRAP at each trap. */
+    @Test
+    void ignoredTrapSignalStaysIgnored() throws Exception {
+        SelfMovingScript.run(lab, """
+                signal.signal(signal.SIGTRAP, signal.SIG_IGN)
+                for node in "n2", "n3", "n1", "n2":
+                    move(node)
+                    os.kill(os.getpid(), signal.SIGTRAP)
+                """);
+    }
+
     /** The clocks of a body start from values that the home node has read before the move was delayed. */
     @Test
     void clocksDoNotGoBackIfTheHostGetsThemLate() throws Exception {

@@ -78,12 +78,14 @@ public final class SeccompFilter {
      * @param table rules for all system calls
      * @param pid process id at home, and also in the body's own PID namespace
      * @param parasite address of the parasite's code page
+     * @param afterLocalCall address behind the instruction that may read this kernel's own count of the body's usage
      * @param hasMailbox whether the process has a mailbox; calls on connections that the host has given to the body
      *     then run on the host
      */
-    public static byte[] build(SyscallTable table, int pid, long parasite, boolean hasMailbox) {
+    public static byte[] build(SyscallTable table, int pid, long parasite, long afterLocalCall, boolean hasMailbox) {
         SeccompFilter filter = new SeccompFilter();
         filter.prologue(parasite);
+        filter.allowUsageCalls(afterLocalCall);
         if (hasMailbox) {
             CONNECTION_CALLS.forEach(filter::allowOnConnection);
         }
@@ -133,6 +135,18 @@ public final class SeccompFilter {
         add(LOAD, 0, 0, NR_OFFSET);
         add(JUMP_GREATER_EQUAL, 0, 1, X32_BIT);
         add(RETURN, 0, 0, ERRNO_ENOSYS);
+    }
+
+    /** Adds instructions that allow getrusage and clock_gettime natively if they return to this address. */
+    private void allowUsageCalls(long address) {
+        add(JUMP_EQUAL, 1, 0, Nr.GETRUSAGE);
+        add(JUMP_EQUAL, 0, 6, Nr.CLOCK_GETTIME);
+        add(LOAD, 0, 0, IP_HIGH_OFFSET);
+        add(JUMP_EQUAL, 0, 3, (int) (address >>> 32));
+        add(LOAD, 0, 0, IP_LOW_OFFSET);
+        add(JUMP_EQUAL, 0, 1, (int) address);
+        add(RETURN, 0, 0, ALLOW);
+        add(LOAD, 0, 0, NR_OFFSET);
     }
 
     /** Adds instructions that allow a call natively if its descriptor comes from the host and its flags are allowed. */

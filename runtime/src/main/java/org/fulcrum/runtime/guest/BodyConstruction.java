@@ -156,7 +156,8 @@ final class BodyConstruction {
 
     /** Returns the image with the mailbox that the body has on this node. */
     CapturedProcess localImage(CapturedProcess sent) throws IOException {
-        return new CapturedProcess(mail().imageForBody(sent.image(), files), sent.pageRuns(), sent.wholeMappings());
+        return new CapturedProcess(
+                mail().imageForBody(sent.image(), files), sent.pageRuns(), sent.wholeMappings(), sent.usage());
     }
 
     /** Lays out the memory of the body, receives the pages and creates the threads. */
@@ -172,7 +173,7 @@ final class BodyConstruction {
                 CommandQueue.await(pagesStream, PAGES_TIMEOUT_MILLIS, "the memory pages did not arrive")) {
             b.receive(source.socket(), image.pageRuns(), done -> {});
         }
-        return b.complete(image.image(), mail().hasMailbox(), rawLeadNanos);
+        return b.complete(image.image(), image.usage(), mail().hasMailbox(), rawLeadNanos);
     }
 
     /** Ends the process of the body and removes its control group and its mailbox. */

@@ -20,10 +20,7 @@ final class BodyUsage {
     private final int pid;
     private final ThreadIds threads;
 
-    /**
-     * Usage to add to the counts of this node's kernel. A value is negative if building the body used more than the
-     * program had used before.
-     */
+    /** Total of {@link Body#missingUsage}. */
     private final ResourceUsage earlierUsage;
 
     private final MemoryPeaks earlierPeaks;
@@ -42,12 +39,10 @@ final class BodyUsage {
         this.threads = threads;
         pid = body.localPid();
         earlierPeaks = carried.peaks();
-        earlierUsage = body.tracer().call(() -> carried.total().since(body.usage()));
-        threads.forEach((homeTid, hostTid) -> {
-            ResourceUsage earlier = carried.thread(homeTid);
-            earlierThreadUsage.put(homeTid, earlier.since(UsageReader.thread(pid, hostTid)));
-            lastReported.put(homeTid, earlier);
-        });
+        ProcessUsage missing = body.missingUsage();
+        earlierUsage = missing.total();
+        earlierThreadUsage.putAll(missing.threads());
+        lastReported.putAll(carried.threads());
     }
 
     /** Forgets a thread that has ended. A new thread may get the same tid. */
@@ -95,7 +90,11 @@ final class BodyUsage {
      * @param homeTid tid of the thread on the home node
      */
     ResourceUsage threadUsage(int homeTid) {
-        ResourceUsage sum = earlierUsage(homeTid).plus(UsageReader.thread(pid, threads.hostTidOf(homeTid)));
+        return report(homeTid, UsageReader.thread(pid, threads.hostTidOf(homeTid)));
+    }
+
+    private ResourceUsage report(int homeTid, ResourceUsage local) {
+        ResourceUsage sum = earlierUsage(homeTid).plus(local);
         return lastReported.merge(homeTid, sum.neverBelow(ResourceUsage.NONE), (last, now) -> sum.neverBelow(last));
     }
 
@@ -104,11 +103,12 @@ final class BodyUsage {
         return earlierPeaks.max(local);
     }
 
-    /** Returns the usage that travels with the program. All threads of the program must be stopped. */
+    /** Returns the usage that travels with the program. The body must have been captured. */
     ProcessUsage usageForMove() {
         Map<Integer, ResourceUsage> all = new HashMap<>();
-        threads.forEach((homeTid, hostTid) -> all.put(homeTid, threadUsage(homeTid)));
-        return new ProcessUsage(body.tracer().call(this::processUsage), all, peaks(UsageReader.peaks(pid)));
+        ProcessUsage local = body.usageOfThreads();
+        local.threads().forEach((homeTid, used) -> all.put(homeTid, report(homeTid, used)));
+        return new ProcessUsage(earlierUsage.plus(local.total()), all, peaks(UsageReader.peaks(pid)));
     }
 
     private ResourceUsage earlierUsage(int homeTid) {

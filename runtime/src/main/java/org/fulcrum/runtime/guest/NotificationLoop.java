@@ -93,7 +93,7 @@ final class NotificationLoop {
         for (int i = 0; i < arguments.length; i++) {
             arguments[i] = notifications.argument(i);
         }
-        if (usageCalls.tryAnswerClock(id, hostTid, nr, arguments)) {
+        if (usageCalls.tryAnswer(id, hostTid, nr, arguments)) {
             return;
         }
         // A call that may wait is sent to the home node even now, and cancelled there. So a signal that arrives now

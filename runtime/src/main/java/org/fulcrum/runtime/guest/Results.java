@@ -71,6 +71,7 @@ final class Results {
         long nanos = System.nanoTime() - call.sentNanos();
         home.reader().noteAnswer(nanos);
         context.meter().countResult(nanos, stream.length());
+        usageCalls.noteResult(call.nr());
         long result = stream.payloadLong(0);
         long flagsAndCount = stream.payloadLong(8);
         int flags = (int) flagsAndCount;
@@ -84,13 +85,16 @@ final class Results {
             return;
         }
         if (call.nr() == Nr.MMAP) {
-            fileMappings.handleResult(
-                    call, result, flags, flagsAndCount >>> 32 == 0 ? new byte[0] : firstBuffer(stream));
+            fileMappings.handleResult(call, result, flags, firstBuffer(stream));
             return;
         }
         if ((flags & CallLayout.SPECIAL_FILE) != 0) {
             String path = new String(firstBuffer(stream), StandardCharsets.ISO_8859_1);
             commands.runInParallel("access to " + path, home.stream(), () -> figureAnswers.answer(call, path));
+            return;
+        }
+        if (call.nr() == Nr.TIMES && result >= 0) {
+            usageCalls.completeTimes(call, result, firstBuffer(stream));
             return;
         }
         long copied = copyOuts(stream, call, (int) (flagsAndCount >>> 32));
@@ -138,7 +142,11 @@ final class Results {
         }
     }
 
+    /** Returns the first output of a result; empty if the result has none. */
     private static byte[] firstBuffer(FrameStream stream) throws IOException {
+        if (stream.payloadLong(8) >>> 32 == 0) {
+            return new byte[0];
+        }
         int at = CallLayout.RESULT_HEAD_BYTES + CallLayout.OUT_HEAD_BYTES;
         int length = (int) stream.payloadLong(CallLayout.RESULT_HEAD_BYTES);
         return Arrays.copyOfRange(stream.payload(), at, at + length);
@@ -151,8 +159,6 @@ final class Results {
     private void answer(PendingCall call, long result, boolean partly) {
         if (partly) {
             pendingCalls.answerRestart(call.hostTid(), call.notification(), result);
-        } else if (call.nr() == Nr.TIMES && result >= 0) {
-            usageCalls.answerTimes(call, result);
         } else if (UsageCalls.isMadeByVdso(call.nr())) {
             notifications.answer(call.notification(), result); // the tracer thread may be waiting for this answer
         } else if (maySucceedAtHome(call.nr(), result)) {

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.guest;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.LongBuffer;
+import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.Body;
@@ -8,19 +12,23 @@ import org.fulcrum.runtime.linux.Notifications;
 import org.fulcrum.runtime.linux.RemoteMemory;
 import org.fulcrum.runtime.platform.ProcessorClock;
 import org.fulcrum.runtime.platform.ResourceUsage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers calls with which a program asks for its own resource usage. These are clock_gettime(2) with a CPU-time clock,
  * getrusage(2), and the program's own part of times(2). The {@link NotificationLoop} reads the clocks. All other calls
- * are answered on the tracer thread.
+ * are answered on the tracer thread. The clocks and getrusage arrive here only if they bypass the C library, which
+ * calls code in the body instead (decision 18).
  */
 final class UsageCalls {
     private static final int CLOCK_PROCESS = 2;
     private static final int CLOCK_THREAD = 3;
     private static final int RUSAGE_THREAD = 1;
-    private static final int TIMESPEC_BYTES = 16;
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long TICK_MICROS = 10_000;
+
+    /** Time for which the answer to times(2) is used again. Its fields count ticks, which are twice as long. */
+    private static final long TIMES_VALID_NANOS = 5_000_000;
 
     /** Parts of a negative clock number, which identifies the clock of one process or thread (linux/posix-timers.h). */
     private static final int ID_SHIFT = 3;
@@ -35,6 +43,16 @@ final class UsageCalls {
     private final BodyUsage usage;
     private final Writer clockWriter = new Writer();
     private final Writer usageWriter = new Writer();
+    private volatile @Nullable Times lastTimes;
+    private volatile long lastWaitNanos = System.nanoTime();
+
+    /**
+     * An answer to times(2).
+     *
+     * @param askedNanos when the call was sent to the home node
+     * @param fields the fields of struct tms
+     */
+    private record Times(long askedNanos, long ticks, List<Long> fields) {}
 
     UsageCalls(BodyContext context, BodyUsage usage) {
         this.context = context;
@@ -52,10 +70,11 @@ final class UsageCalls {
         private final RemoteMemory memory = new RemoteMemory();
         private final NativeMemory struct = new NativeMemory(ResourceUsage.RUSAGE_BYTES);
 
-        long writePair(long address, long first, long second) {
-            struct.putLong(0, first);
-            struct.putLong(Long.BYTES, second);
-            return write(address, TIMESPEC_BYTES);
+        long writeLongs(long address, List<Long> values) {
+            for (int i = 0; i < values.size(); i++) {
+                struct.putLong((long) i * Long.BYTES, values.get(i));
+            }
+            return write(address, values.size() * Long.BYTES);
         }
 
         long writeUsage(long address, ResourceUsage used) {
@@ -77,14 +96,28 @@ final class UsageCalls {
     }
 
     /**
-     * Answers a call if it reads a CPU-time clock of the program. Returns whether the call was answered.
+     * Answers a call if it reads a CPU-time clock of the program, or repeats a recent call of times(2). Returns whether
+     * the call was answered.
      *
      * @param hostTid tid of the calling thread on this node
      */
-    boolean tryAnswerClock(long id, int hostTid, int nr, long[] arguments) {
-        if (nr != Nr.CLOCK_GETTIME) {
+    boolean tryAnswer(long id, int hostTid, int nr, long[] arguments) {
+        return nr == Nr.CLOCK_GETTIME && tryAnswerClock(id, hostTid, arguments)
+                || nr == Nr.TIMES && tryRepeatTimes(id, arguments[0]);
+    }
+
+    private boolean tryRepeatTimes(long id, long address) {
+        Times last = lastTimes;
+        if (last == null
+                || last.askedNanos() - lastWaitNanos <= 0
+                || System.nanoTime() - last.askedNanos() > TIMES_VALID_NANOS) {
             return false;
         }
+        answerTimes(id, address, last, clockWriter);
+        return true;
+    }
+
+    private boolean tryAnswerClock(long id, int hostTid, long[] arguments) {
         int clock = (int) arguments[0];
         boolean named = clock < 0;
         boolean thread = named ? (clock & THREAD_BIT) != 0 : clock == CLOCK_THREAD;
@@ -99,7 +132,8 @@ final class UsageCalls {
         long nanos = thread
                 ? usage.threadNanos(processorClock, homeTid)
                 : usage.processNanos(processorClock, clockWriter.struct);
-        notifications.answer(id, clockWriter.writePair(arguments[1], nanos / SECOND_NANOS, nanos % SECOND_NANOS));
+        notifications.answer(
+                id, clockWriter.writeLongs(arguments[1], List.of(nanos / SECOND_NANOS, nanos % SECOND_NANOS)));
         return true;
     }
 
@@ -116,21 +150,39 @@ final class UsageCalls {
                         usageWriter.writeUsage(address, thread ? usage.threadUsage(homeTid) : usage.processUsage())));
     }
 
+    /** Notes that the home node has finished a call. A wait may have added the times of a child. */
+    void noteResult(int nr) {
+        if (nr == Nr.WAIT4 || nr == Nr.WAITID) {
+            lastWaitNanos = System.nanoTime();
+        }
+    }
+
     /**
      * Completes the answer to times(2) after the home node's answer has arrived. The home node knows the usage of child
      * processes and the elapsed ticks. This node knows the usage of the process itself.
      *
      * @param ticks result of the call on the home node
+     * @param struct the home node's struct tms; empty if the program has asked only for the ticks
      */
-    void answerTimes(PendingCall times, long ticks) {
-        long address = times.arguments()[0];
+    void completeTimes(PendingCall call, long ticks, byte[] struct) {
+        if (struct.length == 0) {
+            notifications.answer(call.notification(), ticks);
+            return;
+        }
+        LongBuffer atHome =
+                ByteBuffer.wrap(struct).order(ByteOrder.LITTLE_ENDIAN).asLongBuffer();
         body.tracer().post(() -> {
             ResourceUsage used = usage.processUsage();
-            long put = address == 0
-                    ? 0
-                    : usageWriter.writePair(
-                            address, used.userMicros() / TICK_MICROS, used.systemMicros() / TICK_MICROS);
-            notifications.answer(times.notification(), put < 0 ? put : ticks);
+            List<Long> fields = List.of(
+                    used.userMicros() / TICK_MICROS, used.systemMicros() / TICK_MICROS, atHome.get(2), atHome.get(3));
+            Times times = new Times(call.sentNanos(), ticks, fields);
+            lastTimes = times;
+            answerTimes(call.notification(), call.arguments()[0], times, usageWriter);
         });
+    }
+
+    private void answerTimes(long id, long address, Times times, Writer writer) {
+        long written = address == 0 ? 0 : writer.writeLongs(address, times.fields());
+        notifications.answer(id, written < 0 ? written : times.ticks());
     }
 }

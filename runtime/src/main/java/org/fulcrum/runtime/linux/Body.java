@@ -22,6 +22,7 @@ import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ResourceUsage;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.ThreadTimer;
@@ -53,6 +54,7 @@ public final class Body implements AutoCloseable {
     private final VdsoImage homeVdso;
     private final BodySignals signals;
     private long completedAtNanos;
+    private ProcessUsage missingUsage = ProcessUsage.NONE;
     private @Nullable MemoryLayout layout;
     private @Nullable HomeVdso vdso;
     private @Nullable ArrivalSettings arrival;
@@ -143,18 +145,23 @@ public final class Body implements AutoCloseable {
     /**
      * Restores threads, signal handlers and timers, and installs the seccomp filter. Does not resume the body.
      *
+     * @param carried usage of the program before the move
      * @param hasMailbox whether the program has a mailbox
      * @param rawLeadNanos {@link Clocks#rawLeadNanos} of the home node; empty if this node has the same lead
      * @return the listener that receives the body's system calls from the seccomp filter
      */
-    public Notifications complete(ProcessImage captured, boolean hasMailbox, OptionalLong rawLeadNanos) {
+    public Notifications complete(
+            ProcessImage captured, ProcessUsage carried, boolean hasMailbox, OptionalLong rawLeadNanos) {
         return tracer.call(() -> {
             if (layout != null) {
                 ResourceLimits.allowLockedMemory(localPid());
                 layout.finish();
             }
-            ProcessImage image = rawLeadNanos.isPresent() ? withRawLead(captured, rawLeadNanos.getAsLong()) : captured;
-            UsageTable.find(process, image.mappings()).ifPresent(UsageTable::disable);
+            UsageHooks hooks = new UsageHooks(
+                    process,
+                    CLibrary.of(captured.mappings(), captured.memoryMap().getFirst()));
+            ProcessImage image = hooks.install(captured, vdso());
+            rawLeadNanos.ifPresent(hooks::setRawLead);
             ThreadRebuild threads =
                     new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image));
             completedAtNanos = System.nanoTime();
@@ -162,25 +169,25 @@ public final class Body implements AutoCloseable {
             int courier = courierTid(image);
             threads.create(courier);
             process.setCourier(courier);
-            threads.restoreSignalActions(false);
+            threads.restoreSignalActions();
+            new TrapGuard(process).remove(image.signalActions());
             threads.setName();
             threads.restoreKernelState();
             arrival = new ArrivalSettings(process, image);
             new ThreadTimers(process).rebuild(image);
-            Notifications notifications = installFilter(hasMailbox);
+            Notifications notifications = installFilter(hasMailbox, hooks.afterLocalCall());
+            missingUsage = carried.since(UsageReader.of(process));
+            if (UsageTable.fits(missingUsage)) {
+                hooks.add(missingUsage);
+            }
             signals.putBack(image);
             threads.restoreRegisters();
             return notifications;
         });
     }
 
-    private ProcessImage withRawLead(ProcessImage image, long nanos) {
-        UsageHooks hooks = new UsageHooks(
-                process, CLibrary.of(image.mappings(), image.memoryMap().getFirst()));
-        return Objects.requireNonNull(vdso)
-                .function(VdsoImage.CLOCK_GETTIME)
-                .map(function -> hooks.setRawLead(image, function, nanos))
-                .orElse(image);
+    private HomeVdso vdso() {
+        return Objects.requireNonNull(vdso, "the body has no memory mappings yet");
     }
 
     /**
@@ -203,9 +210,9 @@ public final class Body implements AutoCloseable {
         return image.threads().stream().mapToInt(ThreadImage::tid).anyMatch(t -> t == tid);
     }
 
-    private Notifications installFilter(boolean hasMailbox) {
+    private Notifications installFilter(boolean hasMailbox, long afterLocalCall) {
         byte[] program = SeccompFilter.build(
-                SyscallTable.builtIn(), pid, process.injection().scratch(), hasMailbox);
+                SyscallTable.builtIn(), pid, process.injection().scratch(), afterLocalCall, hasMailbox);
         Injection.Payload payload = process.injection().new Payload();
         ByteBuffer header = ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN);
         header.putShort(0, (short) (program.length / SeccompFilter.INSTRUCTION_BYTES));
@@ -288,6 +295,19 @@ public final class Body implements AutoCloseable {
         return UsageReader.total(process, process.courier());
     }
 
+    /** Returns what {@link #usage} counts, also for each thread. The body must have been captured. */
+    public ProcessUsage usageOfThreads() {
+        return tracer.call(() -> UsageReader.of(process));
+    }
+
+    /**
+     * Returns the usage to add to the counts of this node's kernel. A value is negative if building the body used more
+     * than the program had used before.
+     */
+    public ProcessUsage missingUsage() {
+        return tracer.call(() -> missingUsage);
+    }
+
     /**
      * Captures the state of the body. All its threads must be stopped.
      *
@@ -298,7 +318,7 @@ public final class Body implements AutoCloseable {
     public ProcessImage capture(int slots, SleepTimes sleeps, Set<Integer> interrupted, Map<Integer, Long> timeouts) {
         return tracer.call(() -> {
             process.forgetStopRegisters();
-            HomeVdso bodyVdso = Objects.requireNonNull(vdso, "the body has no memory mappings yet");
+            HomeVdso bodyVdso = vdso();
             Vdso.stepOut(process, bodyVdso);
             process.forgetStopRegisters();
             Capture capture = new Capture(process, sleeps, new Capture.InterruptedCalls() {

@@ -15,6 +15,7 @@ final class HomeRebuild {
     private final TracedProcess process;
     private final ReadOnlyFiles readFiles;
     private final UsageHooks usageHooks;
+    private final HomeVdso vdso;
     private final MemoryLayout layout;
 
     /** Creates the memory mappings of the body in the process. */
@@ -24,8 +25,8 @@ final class HomeRebuild {
         // The library is searched now, because the mappings of the body may lack the names of files.
         usageHooks = new UsageHooks(
                 process, CLibrary.of(process.mappings(), image.memoryMap().getFirst()));
-        layout = new MemoryLayout(
-                process, image, runs, List.of(), new HomeVdso(process, HomeVdso.localImage(), image.mappings()));
+        vdso = new HomeVdso(process, HomeVdso.localImage(), image.mappings());
+        layout = new MemoryLayout(process, image, runs, List.of(), vdso);
         layout.createMappings(Optional.empty());
     }
 
@@ -49,9 +50,10 @@ final class HomeRebuild {
     ProcessImage restoreState(ProcessImage captured, ProcessUsage usedAway) {
         ProcessImage continued = new UnstartedTransfers(process)
                 .withBegunTransfers(new InterruptedWaits(process).withTimeoutsAfterMove(captured));
-        ProcessImage image = usageHooks.install(continued, usedAway);
+        ProcessImage image = usageHooks.install(continued, vdso);
+        usageHooks.add(usedAway);
         ThreadRebuild threads = new ThreadRebuild(process, image);
-        threads.restoreSignalActions(true);
+        threads.restoreSignalActions();
         threads.restoreKernelState();
         new ThreadTimers(process).start(image);
         new SettingsCalls(process).apply(process.leader(), image.settings());

@@ -33,15 +33,15 @@ public final class ResourceLimits {
     private static final int LIMIT_BYTES = 16;
     private static final long SECOND_NANOS = 1_000_000_000;
 
-    /** Size of the scratch region in a body, in bytes. The runtime, not the program, has mapped this region. */
-    private static final long SCRATCH_BYTES = ParasiteLayout.regionBytes(ParasiteLayout.BODY_SLOTS);
+    /** Size of the regions that the runtime maps into a body, in bytes. */
+    private static final long OWN_BYTES = ParasiteLayout.regionBytes(ParasiteLayout.BODY_SLOTS) + UsageTable.BYTES;
 
     private ResourceLimits() {}
 
     /**
      * Returns the value that a limit of the program must have in its body. Memory limits are raised by the size of the
-     * scratch region, which the runtime maps into the body. The kernel counts that region too (mlockall(2)). The limit
-     * on processor time is reduced by the time already used.
+     * regions that the runtime maps into the body. The kernel counts these regions too (mlockall(2)). The limit on
+     * processor time is reduced by the time already used.
      *
      * @param usedNanos processor time that the host's kernel has not counted, in nanoseconds; negative if it counted
      *     too much
@@ -51,7 +51,7 @@ public final class ResourceLimits {
             return value < 0 ? value : Math.max(1, value - Math.floorDiv(usedNanos, SECOND_NANOS));
         }
         boolean counts = resource == RLIMIT_AS || resource == RLIMIT_DATA || resource == RLIMIT_MEMLOCK;
-        return counts && value > 0 && value < Long.MAX_VALUE - SCRATCH_BYTES ? value + SCRATCH_BYTES : value;
+        return counts && value > 0 && value < Long.MAX_VALUE - OWN_BYTES ? value + OWN_BYTES : value;
     }
 
     /**

@@ -85,21 +85,18 @@ final class ThreadRebuild {
     /**
      * Sets the signal actions that differ from those of the image. An unchanged action must not be set again. If the
      * signal is ignored, the kernel would discard its pending signals, even if they are blocked. A signalfd could still
-     * have read them (kernel/signal.c, do_sigaction).
-     *
-     * @param guarded whether the action of SIGTRAP is set later ({@link TrapGuard})
+     * have read them (kernel/signal.c, do_sigaction). {@link TrapGuard} sets the action of SIGTRAP.
      */
-    void restoreSignalActions(boolean guarded) {
+    void restoreSignalActions() {
         byte[] now = Capture.signalActions(process);
         Injection.Payload payload = process.injection().new Payload();
         long table = payload.add(image.signalActions());
         List<Step> steps = new ArrayList<>();
         for (int signal = 1; signal <= ProcessImage.SIGNALS; signal++) {
-            boolean setLater = guarded && signal == Signals.SIGTRAP;
             int from = ProcessImage.SIGACTION_BYTES * (signal - 1);
             int to = from + ProcessImage.SIGACTION_BYTES;
             boolean same = Arrays.equals(now, from, to, image.signalActions(), from, to);
-            if (signal != Signals.SIGKILL && signal != Signals.SIGSTOP && !setLater && !same) {
+            if (signal != Signals.SIGKILL && signal != Signals.SIGSTOP && signal != Signals.SIGTRAP && !same) {
                 long at = table + from;
                 steps.add(Step.of("rt_sigaction", Nr.RT_SIGACTION, signal, at, 0, 8));
             }

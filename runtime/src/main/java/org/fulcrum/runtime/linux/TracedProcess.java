@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -194,7 +195,8 @@ public final class TracedProcess {
 
     /** Executes several calls in a thread. Returns their results. */
     public long[] batch(int homeTid, List<Injection.Step> steps) {
-        return injection.batch(hostTid(homeTid), stopRegisters(homeTid), steps);
+        Supplier<long[]> batch = () -> injection.batch(hostTid(homeTid), stopRegisters(homeTid), steps);
+        return courier == 0 ? batch.get() : TrapGuard.keepIgnoredSignal(this, batch);
     }
 
     /** Returns access to the descriptors of the process. */

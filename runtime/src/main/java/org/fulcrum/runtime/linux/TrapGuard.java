@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -16,6 +17,7 @@ import org.fulcrum.runtime.platform.ProcessImage;
  */
 final class TrapGuard {
     private static final long SA_RESTORER = 0x0400_0000L;
+    private static final long SIG_IGN = 1;
     private static final int OFFSET_IN_TABLE = ProcessImage.SIGACTION_BYTES * (Signals.SIGTRAP - 1);
 
     private final TracedProcess process;
@@ -46,8 +48,8 @@ final class TrapGuard {
     }
 
     /**
-     * Restores the action for SIGTRAP from a table of signal actions. This is the last step before the scratch region
-     * is unmapped.
+     * Restores the action for SIGTRAP from a table of signal actions. At home, this is the last step before the scratch
+     * region is unmapped.
      */
     void remove(byte[] signalActions) {
         byte[] own = new byte[ProcessImage.SIGACTION_BYTES];
@@ -68,6 +70,37 @@ final class TrapGuard {
         if (handler == scratch + ParasiteLayout.TRAP) {
             setAction(savedAction(), 0);
         }
+    }
+
+    /**
+     * Runs work that ends with a trap in a body, which has no guard. If the program ignores SIGTRAP, the kernel resets
+     * the action at each trap (kernel/signal.c, force_sig_info_to_task). This method then sets it again.
+     */
+    static <T> T keepIgnoredSignal(TracedProcess body, Supplier<T> work) {
+        if ((ProcFs.statusMask(body.pid(), "SigIgn") & Signals.bit(Signals.SIGTRAP)) == 0) {
+            return work.get();
+        }
+        try {
+            T result = work.get();
+            new TrapGuard(body).ignoreSignal();
+            return result;
+        } catch (KernelException failed) {
+            new TrapGuard(body).ignoreSignal();
+            throw failed;
+        }
+    }
+
+    /** Uses no payload, because the payload may contain the results of a batch. */
+    private void ignoreSignal() {
+        long at = scratch + ParasiteLayout.SAVED_TRAP_ACTION;
+        process.callOrThrow(
+                process.courier(), "reading the action for SIGTRAP", Nr.RT_SIGACTION, Signals.SIGTRAP, 0, at, 8);
+        byte[] handler = ByteBuffer.allocate(Long.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(SIG_IGN)
+                .array();
+        process.memory().write(process.pid(), at, handler);
+        process.callOrThrow(process.courier(), "ignoring SIGTRAP", Nr.RT_SIGACTION, Signals.SIGTRAP, at, 0, 8);
     }
 
     private byte[] savedAction() {

@@ -16,13 +16,13 @@ import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.Vma;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the C library of a program call the code of a {@link UsageTable}. The program's processor clocks then continue
- * at home, and its raw clock continues on all nodes (decision 18). Two things change, both in the program's private
- * memory:
+ * Makes the C library of a program call the code of a {@link UsageTable}. The program's processor clocks and its raw
+ * clock then continue on all nodes (decision 18). Two things change, both in the program's private memory:
  *
  * <ul>
  *   <li>The library's pointer to the vdso's clock_gettime points to the table's function.
@@ -49,6 +49,8 @@ final class UsageHooks {
 
     private final TracedProcess process;
     private final CLibrary library;
+    private Optional<UsageTable> installed = Optional.empty();
+    private @Nullable KernelException refusal;
 
     /** The instructions {@code mov $nr, %eax; syscall} at an address. */
     private record CallSite(long address, int nr) {}
@@ -59,51 +61,58 @@ final class UsageHooks {
     }
 
     /**
-     * Lets the program's CLOCK_MONOTONIC_RAW follow CLOCK_MONOTONIC from now on, on all nodes. The process must have
-     * its memory.
+     * Makes the library call the code of a table, and creates the table if there is none. The code adds nothing until
+     * {@link #add}. The process must have its memory. A program that has no room for the table continues without it.
      *
-     * @param vdsoFunction address at which the program calls the vdso's clock_gettime
-     * @param leadNanos time by which the raw clock is ahead; may be negative
+     * @param vdso the vdso that the program calls
      * @return the image with the registers with which the threads must resume
      */
-    ProcessImage setRawLead(ProcessImage image, long vdsoFunction, long leadNanos) {
-        UsageTable table = redirectClocks(UsageTable.find(process, image.mappings()), vdsoFunction);
-        table.setRawLead(leadNanos);
-        return image.mapThreads(t -> t.withRegisters(t.registers().replace(vdsoFunction, table.clockEntry())));
+    ProcessImage install(ProcessImage image, HomeVdso vdso) {
+        Optional<UsageTable> existing = UsageTable.find(process, image.mappings());
+        existing.ifPresent(UsageTable::disable);
+        try {
+            return vdso.function(VdsoImage.CLOCK_GETTIME)
+                    .map(function -> redirect(image, existing, function))
+                    .orElse(image);
+        } catch (KernelException refused) {
+            refusal = refused;
+            LOG.debug("process {} gets no code for its clocks: {}", process.pid(), refused.getMessage());
+            return image;
+        }
     }
 
-    /** Creates the table if there is none, and makes the library read its clocks through the table's code. */
-    private UsageTable redirectClocks(Optional<UsageTable> existing, long vdsoFunction) {
+    private ProcessImage redirect(ProcessImage image, Optional<UsageTable> existing, long vdsoFunction) {
         List<Vma> current = process.mappings();
         UsageTable table = existing.orElseGet(
                 () -> UsageTable.create(process, library.nearbyAddress(current, UsageTable.BYTES), vdsoFunction));
+        installed = Optional.of(table);
         replacePointers(library.partsIn(current, false), vdsoFunction, table.clockEntry());
-        return table;
+        List<CallSite> sites = table.hasJumps() ? List.of() : redirectCalls(library.partsIn(current, true), table);
+        return image.mapThreads(t ->
+                t.withRegisters(outsideOf(sites, t.registers().replace(vdsoFunction, table.clockEntry()))));
+    }
+
+    /** Lets the program's clocks include the usage that this node's kernel has not counted. */
+    void add(ProcessUsage missing) {
+        installed.ifPresent(table -> table.enable(missing));
     }
 
     /**
-     * Lets the program's clocks include the usage that this node's kernel has not counted. The process must have its
-     * memory. A program that has no room for the table continues without it.
+     * Lets the program's CLOCK_MONOTONIC_RAW follow CLOCK_MONOTONIC from now on, on all nodes.
      *
-     * @return the image with the registers with which the threads must resume
+     * @param leadNanos time by which the raw clock is ahead; may be negative
+     * @throws KernelException if {@link #install} has failed, because the raw clock would jump
      */
-    ProcessImage install(ProcessImage image, ProcessUsage missing) {
-        Optional<UsageTable> existing = UsageTable.find(process, image.mappings());
-        if (existing.isEmpty() && !missing.hasProcessorTime()) {
-            return image;
+    void setRawLead(long leadNanos) {
+        if (refusal != null) {
+            throw refusal;
         }
-        try {
-            long vdsoFunction = process.vdso().function(VdsoImage.CLOCK_GETTIME);
-            UsageTable table = redirectClocks(existing, vdsoFunction);
-            table.enable(missing);
-            List<CallSite> sites =
-                    table.hasJumps() ? List.of() : redirectCalls(library.partsIn(process.mappings(), true), table);
-            return image.mapThreads(t ->
-                    t.withRegisters(outsideOf(sites, t.registers().replace(vdsoFunction, table.clockEntry()))));
-        } catch (KernelException refused) {
-            LOG.debug("the clocks of process {} lack its time on other nodes: {}", process.pid(), refused.getMessage());
-            return image;
-        }
+        installed.ifPresent(table -> table.setRawLead(leadNanos));
+    }
+
+    /** Returns {@link UsageTable#afterLocalCall}; 0 if the program has no table. */
+    long afterLocalCall() {
+        return installed.map(UsageTable::afterLocalCall).orElse(0L);
     }
 
     /** Searches only changed pages, because a file cannot contain the address of the vdso. */

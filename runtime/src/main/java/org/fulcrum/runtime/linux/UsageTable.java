@@ -14,8 +14,8 @@ import org.fulcrum.runtime.platform.Vma;
 
 /**
  * A {@link CodeRegion} with the usage of a program on other nodes, and with the code that adds this usage to the
- * figures of the home node's kernel. {@code launcher/usage.c} and {@code usage.lds} define the same layout. All threads
- * of the process must be stopped. Confined to the tracer thread.
+ * figures of this node's kernel. {@code launcher/usage.c} and {@code usage.lds} define the same layout. All threads of
+ * the process must be stopped. Confined to the tracer thread.
  */
 final class UsageTable {
     /** Size of the region, in bytes. */
@@ -32,6 +32,7 @@ final class UsageTable {
 
     private static final int CLOCK_ENTRY = 0x10;
     private static final int CALL_ENTRY = 0x80;
+    private static final int AFTER_LOCAL_CALL = 0xbf5;
     private static final int JUMPS = 0xc00;
     private static final int VERSION = 0x1000;
     private static final int PID = VERSION + 8;
@@ -83,6 +84,16 @@ final class UsageTable {
         return base + CALL_ENTRY;
     }
 
+    /** Returns the address behind the syscall instruction with which the code reads this kernel's own counts. */
+    long afterLocalCall() {
+        return base + AFTER_LOCAL_CALL;
+    }
+
+    /** Returns whether the table has room for all threads. */
+    static boolean fits(ProcessUsage usage) {
+        return usage.threads().size() < MAX_ENTRIES;
+    }
+
     /** Returns the address of the place for a jump. */
     long jump(int index) {
         return base + JUMPS + (long) index * JUMP_BYTES;
@@ -116,7 +127,7 @@ final class UsageTable {
         }
     }
 
-    /** Makes the code add nothing. On a host, the runtime answers the calls and adds the usage itself. */
+    /** Makes the code add nothing. On a host, the runtime then answers the calls and adds the usage itself. */
     void disable() {
         setOwner(0);
     }

@@ -3,7 +3,6 @@ package org.fulcrum.runtime.linux;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.Optional;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
@@ -118,12 +117,6 @@ final class Vdso {
         return room ? injectionPoint + ParasiteLayout.WAITING_LOOP : 0;
     }
 
-    /** Returns the address of a function that every vdso has. The process must be at home. */
-    long function(String name) {
-        return mapping.start()
-                + Objects.requireNonNull(HomeVdso.localImage().functions().get(name), name);
-    }
-
     /** Returns whether a thread executes the injection point. */
     boolean isAtInjectionPoint(Registers r) {
         return room && r.rip() >= injectionPoint && r.rip() < injectionPoint + ParasiteLayout.INJECTION_POINT_BYTES;
@@ -142,7 +135,11 @@ final class Vdso {
      * for a body, which dies with its tracer. The trap of a step would kill any other process if its tracer ended.
      */
     static void stepOut(TracedProcess process, HomeVdso copy) {
-        of(process).ifPresent(vdso -> process.threads().forEach(tid -> vdso.stepOut(tid, copy)));
+        of(process)
+                .ifPresent(vdso -> TrapGuard.keepIgnoredSignal(process, () -> {
+                    process.threads().forEach(tid -> vdso.stepOut(tid, copy));
+                    return vdso;
+                }));
     }
 
     private void stepOut(int homeTid, HomeVdso copy) {

@@ -2,7 +2,7 @@ package org.fulcrum.runtime.platform;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.BinaryOperator;
 
 /**
  * Resources that a process has used so far.
@@ -35,27 +35,27 @@ public record ProcessUsage(ResourceUsage total, Map<Integer, ResourceUsage> thre
         return threads.getOrDefault(tid, ResourceUsage.NONE);
     }
 
-    /** Returns whether the process or one of its threads has used processor time. */
-    public boolean hasProcessorTime() {
-        return Stream.concat(Stream.of(total), threads.values().stream())
-                .anyMatch(u -> u.clockNanos() > 0 || u.userMicros() > 0 || u.systemMicros() > 0);
-    }
-
     /**
      * Returns the sum of this usage and the usage of the same process on other nodes. The result contains only the
      * threads of this usage.
      */
     public ProcessUsage plus(ProcessUsage other) {
-        Map<Integer, ResourceUsage> sums = new HashMap<>();
-        threads.forEach((tid, usage) -> sums.put(tid, usage.plus(other.thread(tid))));
-        return new ProcessUsage(total.plus(other.total), sums, peaks.max(other.peaks));
+        return combine(other, ResourceUsage::plus, peaks.max(other.peaks));
+    }
+
+    /** Returns the difference to {@code counted}. A value is negative if the counted value is higher. */
+    public ProcessUsage since(ProcessUsage counted) {
+        return combine(counted, ResourceUsage::since, peaks);
     }
 
     /** Returns the part of this usage that {@code counted} does not contain. */
     public ProcessUsage missingIn(ProcessUsage counted) {
-        Map<Integer, ResourceUsage> missing = new HashMap<>();
-        threads.forEach((tid, usage) ->
-                missing.put(tid, usage.since(counted.thread(tid)).withoutNegatives()));
-        return new ProcessUsage(total.since(counted.total).withoutNegatives(), missing, peaks);
+        return combine(counted, (own, other) -> own.since(other).withoutNegatives(), peaks);
+    }
+
+    private ProcessUsage combine(ProcessUsage other, BinaryOperator<ResourceUsage> operator, MemoryPeaks newPeaks) {
+        Map<Integer, ResourceUsage> results = new HashMap<>();
+        threads.forEach((tid, usage) -> results.put(tid, operator.apply(usage, other.thread(tid))));
+        return new ProcessUsage(operator.apply(total, other.total), results, newPeaks);
     }
 }

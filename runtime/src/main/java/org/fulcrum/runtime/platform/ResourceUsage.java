@@ -81,7 +81,7 @@ public record ResourceUsage(
      * parts of a thread's time only in ticks, so they may seem to decrease. The total time is exact.
      */
     public ResourceUsage neverBelow(ResourceUsage earlier) {
-        long time = clockNanos / MICRO_NANOS;
+        long time = Math.max(clockNanos / MICRO_NANOS, userMicros + systemMicros);
         long system = Math.min(Math.max(systemMicros, earlier.systemMicros), time - earlier.userMicros);
         long kernel = Math.max(system, earlier.systemMicros);
         long program = Math.max(time - kernel, earlier.userMicros);

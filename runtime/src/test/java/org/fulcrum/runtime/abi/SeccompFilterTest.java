@@ -17,8 +17,9 @@ class SeccompFilterTest {
     private static final int PID = 4711;
     private static final int SCHED_GETAFFINITY = 204;
     private static final long PARASITE = 0x100_0000_0000L;
+    private static final long AFTER_LOCAL_CALL = 0x7f00_8000_0bf5L;
 
-    private byte[] program = SeccompFilter.build(SyscallTable.builtIn(), PID, PARASITE, true);
+    private byte[] program = SeccompFilter.build(SyscallTable.builtIn(), PID, PARASITE, AFTER_LOCAL_CALL, true);
 
     private long verdict(int arch, int nr, long ip, long... arguments) {
         ByteBuffer data = ByteBuffer.allocate(64).order(ByteOrder.LITTLE_ENDIAN);
@@ -120,7 +121,7 @@ class SeccompFilterTest {
     /** Such a program may have descriptors with these numbers at home. */
     @Test
     void programWithoutMailboxHasNoNativeConnections() {
-        program = SeccompFilter.build(SyscallTable.builtIn(), PID, PARASITE, false);
+        program = SeccompFilter.build(SyscallTable.builtIn(), PID, PARASITE, AFTER_LOCAL_CALL, false);
         assertEquals(NOTIFY, call(Nr.RECVFROM, 15_360, 1, 2, 0, 0, 0));
         assertEquals(NOTIFY, call(Nr.SHUTDOWN, 16_383, 2, 0, 0, 0, 0));
         assertEquals(NOTIFY, call(Nr.EPOLL_CTL, 15_360, 1, 4, 1, 0, 0));
@@ -132,6 +133,18 @@ class SeccompFilterTest {
         assertEquals(TRACE, verdict(X86_64, Nr.FUTEX, PARASITE, 0, 0, 0, 0, 0, 0));
         assertEquals(ALLOW, verdict(X86_64, Nr.FUTEX, PARASITE + 4096, 0, 0, 0, 0, 0, 0));
         assertEquals(NOTIFY, verdict(X86_64, Nr.READ, PARASITE - 1, 0, 0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void onlyOneInstructionReadsTheUsageThatTheHostHasCounted() {
+        int processClock = 2;
+        assertEquals(ALLOW, verdict(X86_64, Nr.GETRUSAGE, AFTER_LOCAL_CALL, 0));
+        assertEquals(ALLOW, verdict(X86_64, Nr.CLOCK_GETTIME, AFTER_LOCAL_CALL, processClock));
+        assertEquals(NOTIFY, verdict(X86_64, Nr.READ, AFTER_LOCAL_CALL, 0));
+        for (long other : new long[] {AFTER_LOCAL_CALL + 1, AFTER_LOCAL_CALL + (1L << 32)}) {
+            assertEquals(NOTIFY, verdict(X86_64, Nr.GETRUSAGE, other, 0));
+            assertEquals(NOTIFY, verdict(X86_64, Nr.CLOCK_GETTIME, other, processClock));
+        }
     }
 
     @Test

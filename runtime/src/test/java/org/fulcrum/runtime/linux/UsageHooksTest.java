@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
-import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
@@ -57,8 +56,10 @@ class UsageHooksTest {
                 ProcessImage image = capture.undoImage(threads, 0, 0).with(process.mappings());
                 process.enterWaitingLoop();
                 process.injectInVdso();
-                ProcessImage unusedRegisters = new UsageHooks(process, CLibrary.of(image.mappings(), 0))
-                        .setRawLead(image, process.vdso().function(VdsoImage.CLOCK_GETTIME), leadNanos);
+                UsageHooks hooks = new UsageHooks(process, CLibrary.of(image.mappings(), 0));
+                ProcessImage unusedRegisters =
+                        hooks.install(image, new HomeVdso(process, HomeVdso.localImage(), image.mappings()));
+                hooks.setRawLead(leadNanos);
                 state.apply(process);
                 process.ptrace().detach(pid);
             });

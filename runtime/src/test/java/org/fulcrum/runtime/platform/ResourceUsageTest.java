@@ -34,6 +34,8 @@ class ResourceUsageTest {
         assertEquals(of(26_000, 15_000, 11_000), of(26_000, 0, 10_000).neverBelow(earlier));
         assertEquals(of(26_000, 14_000, 12_000), of(26_000, 0, 20_000).neverBelow(earlier));
         assertEquals(of(45_000, 25_000, 20_000), of(45_000, 0, 20_000).neverBelow(earlier));
+        ResourceUsage aheadOfClock = of(26_000, 15_300, 11_000);
+        assertEquals(aheadOfClock, aheadOfClock.neverBelow(earlier));
     }
 
     @Test
