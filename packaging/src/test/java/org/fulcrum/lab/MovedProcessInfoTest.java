@@ -128,6 +128,19 @@ class MovedProcessInfoTest {
                 """);
     }
 
+    @Test
+    void pendingTrapSignalDoesNotDisturbAMove() throws Exception {
+        SelfMovingScript.run(lab, """
+                signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTRAP, signal.SIGSEGV])
+                for node in "n2", "n3", "n1", "n2", "n1":
+                    for number in signal.SIGTRAP, signal.SIGSEGV:
+                        os.kill(os.getpid(), number)
+                        signal.raise_signal(number)
+                    move(node)
+                    assert signal.SIGSEGV in signal.sigpending()
+                """);
+    }
+
     /** The clocks of a body start from values that the home node has read before the move was delayed. */
     @Test
     void clocksDoNotGoBackIfTheHostGetsThemLate() throws Exception {

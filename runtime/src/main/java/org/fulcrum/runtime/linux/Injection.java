@@ -201,10 +201,15 @@ public final class Injection {
             }
             if (isNewThread(status)) {
                 newTid = (int) ptrace.eventMessage(tid);
-            } else if (status.event() == 0 && status.signal() == Signals.SIGTRAP) {
+            } else if (status.event() == 0 && status.signal() == Signals.SIGTRAP && isBreakpoint(tid)) {
                 return;
             }
         }
+    }
+
+    /** Returns false for a SIGTRAP that was pending in the program. Such a signal is lost. */
+    private boolean isBreakpoint(int tid) {
+        return SignalInfo.code(ptrace.signalInfo(tid)) == SignalInfo.SI_KERNEL;
     }
 
     private static int size(int steps) {

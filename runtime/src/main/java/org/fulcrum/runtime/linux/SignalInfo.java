@@ -14,7 +14,7 @@ public final class SignalInfo {
     private static final int SI_TIMER = -2;
     private static final int TIMER_OFFSET = 16;
     private static final int OVERRUN_OFFSET = 20;
-    private static final int SI_KERNEL = 0x80;
+    static final int SI_KERNEL = 0x80;
 
     private SignalInfo() {}
 
