@@ -84,6 +84,19 @@ public record LabNode(String name, Path root, Duration timeout) {
     }
 
     /**
+     * Moves a process as soon as its previous move has ended, and returns the {@code result} of the answer. After a
+     * homecoming, a program already runs while home still refuses the next move.
+     */
+    public JsonObject migrateWhenReady(int pid, String to) {
+        JsonObject result = migrate(pid, to).getAsJsonObject("result");
+        while (result.toString().contains("not-now")) {
+            LockSupport.parkNanos(RETRY_INTERVAL_NANOS);
+            result = migrate(pid, to).getAsJsonObject("result");
+        }
+        return result;
+    }
+
+    /**
      * Checks whether a process could move to a node. Returns the result in the format of {@code fulcrum explain
      * --json}.
      */

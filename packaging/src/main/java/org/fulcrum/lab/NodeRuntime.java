@@ -127,13 +127,22 @@ public final class NodeRuntime {
      */
     public void setFaultPoint(String point, String action) {
         find();
-        Path faults = LabNode.of(lab, node).file("/run/fulcrum/faults");
+        Path faults = faultDirectory();
         try {
             Files.createDirectories(faults);
             Files.writeString(faults.resolve(point), action);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the file that exists while the runtime waits at a fault point. Deleting the file ends the wait. */
+    public Path heldFile() {
+        return faultDirectory().resolve("held");
+    }
+
+    private Path faultDirectory() {
+        return LabNode.of(lab, node).file("/run/fulcrum/faults");
     }
 
     /**

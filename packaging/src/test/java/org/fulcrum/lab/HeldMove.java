@@ -22,21 +22,14 @@ final class HeldMove {
     /** Starts the move, and returns when it has reached the point. */
     HeldMove(Lab lab, int pid, String target, FaultPoint point) {
         LabNode home = LabNode.of(lab, "n1");
-        heldFile = home.file("/run/fulcrum/faults/held");
-        new NodeRuntime(lab, "n1").setFaultPoint(point.name(), "hold");
+        NodeRuntime runtime = new NodeRuntime(lab, "n1");
+        heldFile = runtime.heldFile();
+        runtime.setFaultPoint(point.name(), "hold");
         result = CompletableFuture.supplyAsync(
-                () -> request(home, pid, target), task -> Thread.ofVirtual().start(task));
+                () -> home.migrateWhenReady(pid, target),
+                task -> Thread.ofVirtual().start(task));
         Waits.until("the move reaches " + point, TIMEOUT, () -> Files.exists(heldFile) || result.isDone());
         assertFalse(result.isDone(), () -> "the move ended before it reached " + point + ": " + result.join());
-    }
-
-    /** Repeats the request while the previous move of the program is still ending. */
-    private static JsonObject request(LabNode home, int pid, String target) {
-        JsonObject answer;
-        do {
-            answer = home.migrate(pid, target).getAsJsonObject("result");
-        } while (answer.toString().contains("not-now"));
-        return answer;
     }
 
     /** Lets the move continue, and checks that it succeeds. */

@@ -14,7 +14,6 @@ import java.util.List;
 final class SelfMovingScript {
     private static final String MOVE = "move ";
     private static final String END = "end of the script";
-    private static final long RETRY_MILLIS = 20;
 
     private static final String PRELUDE = """
             import ctypes, mmap, os, resource, select, signal, sys, tempfile
@@ -41,7 +40,8 @@ final class SelfMovingScript {
             for (String line; (line = program.inputReader().readLine()) != null; ) {
                 if (line.startsWith(MOVE)) {
                     String[] words = line.split(" ", -1);
-                    move(LabNode.of(lab, "n1"), Integer.parseInt(words[1]), words[2]);
+                    JsonObject result = LabNode.of(lab, "n1").migrateWhenReady(Integer.parseInt(words[1]), words[2]);
+                    assertEquals("moved", result.get("outcome").getAsString(), result::toString);
                     program.outputWriter().append('\n').flush();
                 } else {
                     output.add(line);
@@ -52,15 +52,5 @@ final class SelfMovingScript {
         } finally {
             program.destroy();
         }
-    }
-
-    /** Moves the script. After a homecoming, the script already runs while home still refuses the next move. */
-    private static void move(LabNode home, int pid, String node) throws InterruptedException {
-        JsonObject result = home.migrate(pid, node).getAsJsonObject("result");
-        while (result.toString().contains("not-now")) {
-            Thread.sleep(RETRY_MILLIS);
-            result = home.migrate(pid, node).getAsJsonObject("result");
-        }
-        assertEquals("moved", result.get("outcome").getAsString(), result::toString);
     }
 }

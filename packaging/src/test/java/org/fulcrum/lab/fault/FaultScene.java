@@ -207,19 +207,14 @@ final class FaultScene {
         return answer.text();
     }
 
-    /** Returns the file that exists while the home node's runtime waits at the fault point. */
-    private Path heldFile() {
-        return LabNode.of(lab, Counter.HOME).file("/run/fulcrum/faults/held");
-    }
-
     private void awaitHeldAtPoint(CompletableFuture<Answer> migrate) {
-        Waits.until("the move reaches " + point, TIMEOUT, () -> Files.exists(heldFile()) || migrate.isDone());
+        Waits.until("the move reaches " + point, TIMEOUT, () -> Files.exists(home.heldFile()) || migrate.isDone());
         assertFalse(migrate.isDone(), () -> "the move ended before it reached " + point + ": " + migrate.join());
     }
 
     private void resumeMove() throws IOException {
-        Files.deleteIfExists(heldFile());
-        assertFalse(Files.exists(heldFile()));
+        Files.deleteIfExists(home.heldFile());
+        assertFalse(Files.exists(home.heldFile()));
     }
 
     private static String[] nodesExcept(String node) {
