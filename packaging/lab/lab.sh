@@ -260,6 +260,7 @@ make_machine() { # NODE NUMBER
   local node=$1 bridge machine files
   mkdir "$state/$node"
   touch "$state/$node/machine.log"
+  cp "$here/members.py" "$state/$node" # the machine has its own /tmp, which may hide the repository
   echo start >"$state/$node/start"
   write_properties "$node" "$2"
   bridge=$(recall "$state/bridge")
@@ -442,7 +443,7 @@ unseen_by() { # NODE
 
 seen_by() { # NODE
   if is_machine "$1"; then
-    timeout 20 "$0" --name "$lab" exec "$1" -- "$here/members.py" /run/fulcrum/fulcrum.sock
+    timeout 20 "$0" --name "$lab" exec "$1" -- "$state/$1/members.py" /run/fulcrum/fulcrum.sock
   else
     timeout 10 "$here/members.py" "/proc/$(init_of "$1")/root/run/fulcrum/fulcrum.sock"
   fi
