@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveOrder;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Reason;
 
@@ -74,9 +75,9 @@ public final class Reservation {
         return Stream.of(Finding.values()).anyMatch(finding -> finding.causes(reason) && !finding.dependsOnTarget());
     }
 
-    /** Returns true if the target has refused a move because its load or memory has just changed. */
-    public static boolean dependsOnLoad(Reason reason) {
-        return Finding.UNWELCOME.causes(reason);
+    /** Returns true if the target has refused a move only because its load or memory has just changed. */
+    public static boolean dependsOnlyOnLoad(MoveResult.Refused refusal) {
+        return refusal.reasons().stream().allMatch(Finding.UNWELCOME::causes);
     }
 
     /** Lifetime of a token, in milliseconds. */

@@ -127,7 +127,7 @@ public final class PeerEstimates {
 
     /** Stores that a node has refused a process. A refusal because of load ends as soon as newer figures are known. */
     synchronized void addRefusal(String process, String node, MoveResult.Refused refusal) {
-        boolean onlyLoad = refusal.reasons().stream().allMatch(Reservation::dependsOnLoad);
+        boolean onlyLoad = Reservation.dependsOnlyOnLoad(refusal);
         put(new PossibleMove(process, node), refusal.describe(), onlyLoad ? Steering.AVERAGE_MILLIS : REFUSAL_MILLIS);
     }
 

@@ -314,8 +314,7 @@ public final class Placement implements AutoCloseable {
         } else {
             inputs.estimates().addRefusal(process.id(), to, text);
         }
-        boolean onlyLoad = result instanceof MoveResult.Refused refused
-                && refused.reasons().stream().allMatch(Reservation::dependsOnLoad);
+        boolean onlyLoad = result instanceof MoveResult.Refused refused && Reservation.dependsOnlyOnLoad(refused);
         if (onlyLoad || tryOtherNode && program.countRetry() + 1 < MAX_TRIES) {
             boolean unusedRoom = arrivals.offer(program);
         }
