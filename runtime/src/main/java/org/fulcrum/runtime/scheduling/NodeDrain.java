@@ -41,7 +41,7 @@ public final class NodeDrain implements AutoCloseable {
     static final long RETRY_MILLIS = 3_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeDrain.class);
-    static final long POLL_INTERVAL_MILLIS = 250;
+    private static final long POLL_INTERVAL_MILLIS = 250;
 
     private final BalanceInputs inputs;
     private final Engine engine;
@@ -209,7 +209,7 @@ public final class NodeDrain implements AutoCloseable {
      * exists. Before that, the runtime may still be taking over programs from the previous runtime and could miss some
      * of them.
      */
-    private synchronized void check() {
+    synchronized void check() {
         if (!availability.isDrainOrdered()
                 || NodeViews.reportOf(inputs.self(), inputs.rows().get()).isEmpty()) {
             return;

@@ -39,7 +39,7 @@ final class PendingPlacement {
     private final ProcessKey key;
     private final boolean requestedByUser;
     private final Optional<String> launcher;
-    private final long sinceNanos = System.nanoTime();
+    private final long sinceNanos;
     private final long ticksBefore;
     private final StartPhase startPhase = new StartPhase();
     private long usedMillis;
@@ -67,8 +67,10 @@ final class PendingPlacement {
      * @param requested whether the user asked for the best node
      * @param launcher path of the launcher that the process executes before it executes the program; empty if the
      *     program already runs
+     * @param now the current time, in nanoseconds
      */
-    PendingPlacement(ProcessKey key, boolean requested, Optional<String> launcher) {
+    PendingPlacement(ProcessKey key, boolean requested, Optional<String> launcher, long now) {
+        this.sinceNanos = now;
         this.key = key;
         this.requestedByUser = requested;
         this.launcher = launcher;
@@ -101,10 +103,10 @@ final class PendingPlacement {
      * Checks whether the program is ready to be placed.
      *
      * @param home the engine's data about the process
+     * @param now the current time, in nanoseconds
      */
-    State check(Engine.HomeProcess home) {
+    State check(Engine.HomeProcess home, long now) {
         boolean mayMove = requestedByUser || home.terms().automatic();
-        long now = System.nanoTime();
         if (!mayMove || home.residency() != Residency.AT_HOME || millis(sinceNanos, now) > TIMEOUT_MILLIS) {
             return State.DONE;
         }

@@ -10,6 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveOrder;
@@ -67,6 +68,7 @@ public final class Placement implements AutoCloseable {
     private final BalanceInputs inputs;
     private final Engine engine;
     private final ProcessSender sender;
+    private final LongSupplier nanoClock;
     private final BlockingQueue<PendingPlacement> arrivals = new LinkedBlockingQueue<>(MAX_WAITING);
     private final List<PendingPlacement> waiting = new ArrayList<>();
     private final Set<ProcessKey> leaving = ConcurrentHashMap.newKeySet();
@@ -74,6 +76,11 @@ public final class Placement implements AutoCloseable {
 
     /** Creates the placement of a node. */
     public Placement(BalanceInputs inputs, Engine engine, ProcessSender sender) {
+        this(inputs, engine, sender, System::nanoTime);
+    }
+
+    Placement(BalanceInputs inputs, Engine engine, ProcessSender sender, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         this.inputs = inputs;
         this.engine = engine;
         this.sender = sender;
@@ -102,7 +109,7 @@ public final class Placement implements AutoCloseable {
         if (!requested && !inputs.parameters().get().automation().placesProcesses()) {
             return;
         }
-        if (!arrivals.offer(new PendingPlacement(key, requested, launcher))) {
+        if (!arrivals.offer(new PendingPlacement(key, requested, launcher, nanoClock.getAsLong()))) {
             LOG.warn(
                     LogEvent.PLACEMENT_SKIPPED,
                     "{} is not placed and stays at home: {} other programs are already waiting",
@@ -127,8 +134,7 @@ public final class Placement implements AutoCloseable {
                 if (waiting.isEmpty()) {
                     waiting.add(arrivals.take());
                 }
-                arrivals.drainTo(waiting, MAX_WAITING - waiting.size());
-                checkAll();
+                step();
                 Thread.sleep(
                         waiting.stream().anyMatch(PendingPlacement::requestedByUser)
                                 ? POLL_INTERVAL_MILLIS
@@ -139,7 +145,9 @@ public final class Placement implements AutoCloseable {
         }
     }
 
-    private void checkAll() {
+    /** Checks each waiting program once. Only the thread of this placement calls this, or a test that starts none. */
+    void step() {
+        arrivals.drainTo(waiting, MAX_WAITING - waiting.size());
         Map<ProcessKey, Engine.HomeProcess> homes =
                 engine.homeProcesses().stream().collect(Collectors.toMap(Engine.HomeProcess::key, home -> home));
         boolean settled = inputs.estimates().areSettled();
@@ -165,7 +173,8 @@ public final class Placement implements AutoCloseable {
     /** Returns whether the program no longer waits. */
     private boolean checkAndPlace(PendingPlacement program, Optional<Engine.HomeProcess> home, boolean settled)
             throws OperatorException {
-        return switch (home.map(program::check).orElse(PendingPlacement.State.DONE)) {
+        return switch (home.map(process -> program.check(process, nanoClock.getAsLong()))
+                .orElse(PendingPlacement.State.DONE)) {
             case WAITING -> false;
             case LOADING -> {
                 inputs.estimates()

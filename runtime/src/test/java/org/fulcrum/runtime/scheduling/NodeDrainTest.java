@@ -270,13 +270,13 @@ class NodeDrainTest {
     void drainContinuesAfterRestartWhenOwnReportExists() throws Exception {
         newDrain().changeAvailability(Order.DRAIN, "dust", "root@n2");
         NodeDrain restarted = newDrain();
-        restarted.start();
-        Thread.sleep(3 * NodeDrain.POLL_INTERVAL_MILLIS);
+        restarted.check();
         assertEquals(State.DRAINING, restarted.availability().state());
         addReport("n1", NodeAvailability.OPEN);
         addReport("n2", NodeAvailability.OPEN);
         addHomeProcesses(10);
-        Await.until("the program leaves", () -> startedMoves.size() == 1);
+        restarted.check();
+        assertEquals(1, startedMoves.size());
     }
 
     @Test

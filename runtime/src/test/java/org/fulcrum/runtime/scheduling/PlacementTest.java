@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeatures;
@@ -29,6 +30,7 @@ import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.core.balance.SentProcesses;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.node.AllWelcome;
 import org.fulcrum.runtime.node.Await;
 import org.fulcrum.runtime.node.ScriptedEngine;
@@ -42,8 +44,11 @@ class PlacementTest {
     private static final CpuFeatures AVX2 = CpuFeatures.of(List.of("avx2"));
     private static final String BUSY_LOOP = "while :; do :; done";
 
-    /** Time after which a program has certainly been placed if it is placed at all, in milliseconds. */
-    private static final long PLACEMENT_MILLIS = 1_000;
+    /** More steps than a program needs to be offered to each node of these tests. */
+    private static final int STEPS = 10;
+
+    /** CPU time of a busy program between two steps. */
+    private static final long TICKS_PER_STEP = 2;
 
     private final List<MemberTable.Row<NodeReport>> rows = new CopyOnWriteArrayList<>();
     private final List<OrderedMove> orders = new CopyOnWriteArrayList<>();
@@ -51,13 +56,15 @@ class PlacementTest {
     private final List<Process> programs = new ArrayList<>();
     private final ScriptedEngine engine = new ScriptedEngine("n1", 0, new AllWelcome());
     private final AtomicLong clock = new AtomicLong(1_000_000);
+    private final AtomicLong placementNanos = new AtomicLong(1);
     private final PeerEstimates estimates = new PeerEstimates(clock::get);
     private volatile boolean movesNeverEnd;
     private volatile String refusalCode = "no-memory";
     private volatile Parameters parameters = policy("manual");
     private final BalanceInputs inputs = new BalanceInputs(
             "n1", () -> rows, () -> parameters, new PartnerSites("a", List.of(), false, Set::of), estimates);
-    private final Placement placement = new Placement(inputs, engine, new ProcessSender(new Orders(), estimates));
+    private final Placement placement =
+            new Placement(inputs, engine, new ProcessSender(new Orders(), estimates), placementNanos::get);
 
     private record OrderedMove(ProcessKey process, String to, MoveOrder order) {}
 
@@ -132,27 +139,69 @@ class PlacementTest {
 
     /**
      * Starts a shell that acts as a launcher, and reports it to the placement. Then closes the input of the shell. The
-     * shell waits for this, and executes another program 0.3 s later. Otherwise, the placement could take the other
-     * program for the launcher.
+     * shell waits for this, so that the placement cannot take the program for the launcher. Returns when the program
+     * sleeps.
      */
     private ProcessKey launch(ProcessTerms.Change terms, boolean requested) throws IOException, OperatorException {
-        ProcessKey key = start(terms, "read line; sleep 0.3; exec sleep 60");
+        ProcessKey key = start(terms, "read line; exec sleep 60");
         placement.launched(key, requested);
         programs.getLast().getOutputStream().close();
+        awaitSleep(key);
         return key;
+    }
+
+    private ProcessKey startSleeper() throws IOException, OperatorException {
+        ProcessKey key = start("exec sleep 60");
+        awaitSleep(key);
+        return key;
+    }
+
+    private static void awaitSleep(ProcessKey key) {
+        Await.until(
+                key + " sleeps",
+                () -> ProcFs.executable(key.pid()).orElse("").endsWith("/sleep")
+                        && ProcFs.state(key.pid()).equals(Optional.of('S')));
+    }
+
+    /** Lets the placement decide about all programs that were launched. Their time for loading passes meanwhile. */
+    private void decide() {
+        placement.step();
+        placementNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(PendingPlacement.MAX_LOADING_MILLIS));
+        for (int i = 0; i < STEPS; i++) {
+            placement.step();
+        }
+    }
+
+    /** Lets the placement watch a busy program until it has used twice the CPU time that a placement requires. */
+    private void decideWhileComputing(ProcessKey key) {
+        for (int i = 0; i < STEPS; i++) {
+            long ticks = ProcFs.cpuTicks(key.pid()) + TICKS_PER_STEP;
+            Await.until(key + " computes", () -> ProcFs.cpuTicks(key.pid()) >= ticks);
+            placement.step();
+        }
+    }
+
+    private void manageBusyDescendant() throws IOException, OperatorException {
+        ProcessKey key = start(BUSY_LOOP);
+        placement.descendantManaged(key);
+        decideWhileComputing(key);
     }
 
     private List<String> targets() {
         return orders.stream().map(OrderedMove::to).sorted().toList();
     }
 
+    /** This test uses the thread of the placement. The other tests take its steps themselves. */
     @Test
     void requestedPlacementIgnoresThePolicy() throws Exception {
         setReport("n1", 2);
         setReport("n2", 0);
         placement.start();
         ProcessKey key = launch(ProcessTerms.Change.NOT_AUTOMATIC, true);
-        Await.until("the move is ordered", () -> !orders.isEmpty());
+        Await.until("the move is ordered", () -> {
+            placementNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(5));
+            return !orders.isEmpty();
+        });
         assertEquals(key, orders.getFirst().process());
         MoveOrder.Motive motive = orders.getFirst().order().motive().orElseThrow();
         assertTrue(motive.reason().startsWith("is placed when it starts: n2"), motive::reason);
@@ -164,11 +213,10 @@ class PlacementTest {
     void programsThatStartTogetherGoToDifferentNodes() throws Exception {
         setReport("n1", 1);
         Stream.of("n2", "n3", "n4").forEach(name -> setReport(name, 0));
-        placement.start();
         for (int i = 0; i < 3; i++) {
             launch(ProcessTerms.Change.NONE, true);
         }
-        Await.until("all moves are ordered", () -> orders.size() == 3);
+        decide();
         assertEquals(List.of("n2", "n3", "n4"), targets());
     }
 
@@ -179,10 +227,7 @@ class PlacementTest {
         setReport("n2", 0);
         launch(ProcessTerms.Change.NONE, true);
         launch(ProcessTerms.Change.NONE, true);
-        // The placement must know both programs when it places the first one. A single program would stay at home.
-        placement.start();
-        Await.until("one move is ordered", () -> !orders.isEmpty());
-        Thread.sleep(PLACEMENT_MILLIS);
+        decide();
         assertEquals(List.of("n2"), targets());
     }
 
@@ -190,18 +235,18 @@ class PlacementTest {
     @Test
     void onlyRemainingProgramsCountAsLoadAtHome() throws Exception {
         setReport("n2", 0.5);
-        ProcessKey moved = start("sleep 60");
-        ProcessKey remaining = start("sleep 60");
-        placement.start();
+        ProcessKey moved = startSleeper();
+        ProcessKey remaining = startSleeper();
         setReport("n1", 1, List.of(home(moved.pid(), 1, 3_000), home(remaining.pid(), 0, 3_000)));
         engine.homes.replaceAll(
                 p -> p.key().equals(moved) ? ScriptedEngine.process("n1", moved.pid(), 0, "n2", Optional.empty()) : p);
         launch(ProcessTerms.Change.NONE, true);
-        Thread.sleep(PLACEMENT_MILLIS);
+        decide();
         assertEquals(List.of(), orders, "the home node is idle");
         setReport("n1", 1, List.of(home(moved.pid(), 1, 300), home(remaining.pid(), 1, 3_000)));
         launch(ProcessTerms.Change.NONE, true);
-        Await.until("the move is ordered", () -> !orders.isEmpty());
+        decide();
+        assertEquals(List.of("n2"), targets());
     }
 
     /** The first program still runs at home while its move is being prepared. */
@@ -211,17 +256,14 @@ class PlacementTest {
         parameters = policy("partial");
         setReport("n1", 2);
         setReport("n2", 0);
-        placement.start();
-        placement.descendantManaged(start(BUSY_LOOP));
-        Await.until("the first move is ordered", () -> !orders.isEmpty());
+        manageBusyDescendant();
+        assertEquals(List.of("n2"), targets());
         setReport("n1", 0);
-        placement.descendantManaged(start(BUSY_LOOP));
-        Thread.sleep(PLACEMENT_MILLIS);
+        manageBusyDescendant();
         assertEquals(List.of("n2"), targets(), "the second program has the home node for itself");
         clock.addAndGet(2 * SentProcesses.SETTLE_MILLIS);
         setReport("n3", 0);
-        placement.descendantManaged(start(BUSY_LOOP));
-        Await.until("another move is ordered", () -> orders.size() == 2);
+        manageBusyDescendant();
         assertEquals(List.of("n2", "n3"), targets());
     }
 
@@ -230,14 +272,14 @@ class PlacementTest {
     void newProgramCountsAsLoadOnlyIfItComputes() throws Exception {
         setReport("n1", 0);
         setReport("n2", 0);
-        placement.start();
-        start("sleep 60");
+        startSleeper();
         launch(ProcessTerms.Change.NONE, true);
-        Thread.sleep(PLACEMENT_MILLIS);
+        decide();
         assertEquals(List.of(), orders);
         start(BUSY_LOOP);
         launch(ProcessTerms.Change.NONE, true);
-        Await.until("the move is ordered", () -> !orders.isEmpty());
+        decide();
+        assertEquals(List.of("n2"), targets());
     }
 
     @Test
@@ -245,13 +287,13 @@ class PlacementTest {
         parameters = policy("partial");
         setReport("n1", 3);
         setReport("n2", 0);
-        placement.start();
-        placement.descendantManaged(start(ProcessTerms.Change.NOT_AUTOMATIC, BUSY_LOOP));
-        placement.descendantManaged(start("sleep 60"));
+        ProcessKey forbidden = start(ProcessTerms.Change.NOT_AUTOMATIC, BUSY_LOOP);
+        placement.descendantManaged(forbidden);
+        placement.descendantManaged(startSleeper());
         ProcessKey busy = start(BUSY_LOOP);
         placement.descendantManaged(busy);
-        Await.until("one move is ordered", () -> !orders.isEmpty());
-        Thread.sleep(PLACEMENT_MILLIS);
+        decideWhileComputing(forbidden);
+        decideWhileComputing(busy);
         assertEquals(List.of(busy), orders.stream().map(OrderedMove::process).toList());
     }
 
@@ -259,10 +301,11 @@ class PlacementTest {
     void manualPolicyPlacesNoProgramWithoutRequest() throws Exception {
         setReport("n1", 3);
         setReport("n2", 0);
-        placement.start();
-        placement.descendantManaged(start(BUSY_LOOP));
-        placement.launched(start(BUSY_LOOP), false);
-        Thread.sleep(PLACEMENT_MILLIS);
+        manageBusyDescendant();
+        ProcessKey launched = start("read line; exec awk 'BEGIN { for (;;) {} }'");
+        placement.launched(launched, false);
+        programs.getLast().getOutputStream().close();
+        decideWhileComputing(launched);
         assertEquals(List.of(), orders);
     }
 
@@ -271,10 +314,8 @@ class PlacementTest {
         setReport("n1", 4);
         Stream.of("n2", "n3", "n4", "n5", "n6").forEach(name -> setReport(name, 0));
         fullNodes.addAll(List.of("n2", "n3", "n4", "n5", "n6"));
-        placement.start();
         launch(ProcessTerms.Change.NONE, true);
-        Await.until("three nodes are asked", () -> orders.size() == 3);
-        Thread.sleep(PLACEMENT_MILLIS);
+        decide();
         assertEquals(List.of("n2", "n3", "n4"), targets());
     }
 
@@ -285,35 +326,35 @@ class PlacementTest {
         setReport("n1", 4);
         Stream.of("n2", "n3", "n4", "n5").forEach(name -> setReport(name, 0));
         fullNodes.addAll(List.of("n2", "n3", "n4", "n5"));
-        placement.start();
         launch(ProcessTerms.Change.NONE, true);
-        Await.until("all nodes are asked", () -> orders.size() == 4);
-        Thread.sleep(PLACEMENT_MILLIS);
+        decide();
         assertEquals(4, orders.size());
         fullNodes.clear();
         clock.addAndGet(2 * Steering.AVERAGE_MILLIS);
-        Await.until("a node is asked again", () -> orders.size() == 5);
+        decide();
+        assertEquals(5, orders.size());
     }
 
     @Test
     void decisionToStayIsRepeatedOnceAfterOtherMoves() throws Exception {
         setReport("n1", 2);
         setReport("n2", 0);
-        placement.start();
         launch(ProcessTerms.Change.NONE, true);
-        Await.until("the first move is ordered", () -> orders.size() == 1);
+        decide();
+        assertEquals(1, orders.size());
         setReport("n2", 5);
         launch(ProcessTerms.Change.NONE, true);
-        Thread.sleep(2 * PLACEMENT_MILLIS);
+        decide();
         setReport("n2", 1);
         clock.addAndGet(2 * Steering.AVERAGE_MILLIS);
-        Await.until("the second move is ordered", () -> orders.size() == 2);
+        decide();
+        assertEquals(2, orders.size());
         setReport("n2", 5);
         clock.addAndGet(2 * Steering.AVERAGE_MILLIS);
         launch(ProcessTerms.Change.NONE, true);
-        Thread.sleep(2 * PLACEMENT_MILLIS);
+        decide();
         setReport("n2", 0);
-        Thread.sleep(PLACEMENT_MILLIS);
+        decide();
         assertEquals(2, orders.size(), "a decision with settled figures is final");
     }
 
@@ -323,9 +364,8 @@ class PlacementTest {
         setReport("n1", 4);
         setReport("n2", 0, CpuFeatures.NONE);
         setReport("n3", 1);
-        placement.start();
         launch(ProcessTerms.Change.NONE, true);
-        Await.until("the move is ordered", () -> !orders.isEmpty());
+        decide();
         assertEquals(List.of("n3"), targets());
     }
 }
