@@ -1,0 +1,120 @@
+package org.fulcrum.summary;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Formatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Describes a test run: the time per module, the slowest classes, an exceeded time limit, and the result. */
+public final class TestSummary {
+    private static final Duration FIRST_TIER_LIMIT = Duration.ofMinutes(15);
+    private static final Duration ALL_LIMIT = Duration.ofMinutes(90);
+    private static final int SLOWEST_CLASSES = 20;
+    private static final String TIMES = "target/class-times.txt";
+    private static final String REFERENCE_TIMES = "packaging/test/class-times.txt";
+    private static final Pattern MODULE = Pattern.compile("\\[INFO] (Fulcrum.*?) \\.+ ([A-Z]+) \\[ *(.*)]");
+
+    private final Path repository;
+    private final Formatter text = new Formatter(Locale.ROOT);
+
+    /** The tests that have run. */
+    enum Scope {
+        FIRST_TIER,
+        ALL,
+        /** A selection of tests, which has no time limit. */
+        SELECTION
+    }
+
+    private TestSummary(Path repository) {
+        this.repository = repository;
+    }
+
+    /** Prints the summary. The arguments are the repository, the scope, the seconds and the exit status of the run. */
+    public static void main(String[] arguments) throws IOException {
+        System.out.print(of(
+                Path.of(arguments[0]),
+                Scope.valueOf(arguments[1]),
+                Duration.ofSeconds(Long.parseLong(arguments[2])),
+                arguments[3].equals("0")));
+    }
+
+    /** Returns the summary of the run whose files are in the repository. Also sorts the file with its times. */
+    static String of(Path repository, Scope scope, Duration elapsed, boolean passed) throws IOException {
+        TestSummary summary = new TestSummary(repository);
+        ClassTimes times = ClassTimes.read(repository.resolve(TIMES));
+        times.write(repository.resolve(TIMES));
+        summary.addModules();
+        summary.addSlowest(times);
+        if (scope == Scope.FIRST_TIER && elapsed.compareTo(FIRST_TIER_LIMIT) > 0) {
+            summary.addWarning("the first tier", elapsed, FIRST_TIER_LIMIT);
+            summary.addGrowth(times);
+        } else if (scope == Scope.ALL && elapsed.compareTo(ALL_LIMIT) > 0) {
+            summary.addWarning("the whole suite", elapsed, ALL_LIMIT);
+        }
+        summary.addResult(elapsed, passed);
+        return summary.text.toString();
+    }
+
+    private void addModules() throws IOException {
+        text.format("%nTime per module, including its build:%n");
+        for (String line : Files.readAllLines(repository.resolve("target/test.log"), StandardCharsets.ISO_8859_1)) {
+            Matcher module = MODULE.matcher(line);
+            if (module.matches()) {
+                String result = module.group(2).equals("SUCCESS") ? "" : "  " + module.group(2);
+                text.format("%11s  %s%s%n", module.group(3), module.group(1), result);
+            }
+        }
+    }
+
+    private void addSlowest(ClassTimes times) {
+        text.format("%nSlowest test classes, in seconds:%n");
+        times.slowest(SLOWEST_CLASSES).forEach(name -> text.format("%7.1f  %s%n", times.secondsOf(name), name));
+    }
+
+    private void addWarning(String tests, Duration elapsed, Duration limit) {
+        text.format("%nWARNING: %s took %s; its limit is %d min.%n", tests, describe(elapsed), limit.toMinutes());
+    }
+
+    private void addGrowth(ClassTimes times) throws IOException {
+        ClassTimes reference = ClassTimes.read(repository.resolve(REFERENCE_TIMES));
+        text.format(
+                "The median class took %.2f times as long as in %s.%n",
+                times.typicalFactor(reference), REFERENCE_TIMES);
+        List<ClassTimes.Growth> grown = times.growthSince(reference);
+        if (grown.isEmpty()) {
+            text.format("No class has grown more than the others.%n");
+            return;
+        }
+        text.format("These classes have grown more. Make them faster, or mark their variants with @SecondTier:%n");
+        for (ClassTimes.Growth growth : grown) {
+            String before = growth.expectedSeconds().isPresent()
+                    ? "expected " + Math.round(growth.expectedSeconds().getAsDouble()) + " s"
+                    : "new";
+            text.format("%7.1f  %s (%s)%n", growth.seconds(), growth.name(), before);
+        }
+    }
+
+    private void addResult(Duration elapsed, boolean passed) throws IOException {
+        TestCounts counts =
+                TestCounts.read(repository, Files.getLastModifiedTime(repository.resolve("target/test.started")));
+        text.format(
+                "%n%d tests in %s: %d passed, %d failed, %d errors, %d skipped. %s%n",
+                counts.tests(),
+                describe(elapsed),
+                counts.passed(),
+                counts.failures(),
+                counts.errors(),
+                counts.skipped(),
+                passed ? "GREEN" : "RED");
+    }
+
+    private static String describe(Duration time) {
+        return time.toMinutes() + " min " + time.toSecondsPart() + " s";
+    }
+}
