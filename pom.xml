@@ -16,6 +16,7 @@
     </licenses>
 
     <modules>
+        <module>testing</module>
         <module>postal</module>
         <module>native-btl</module>
         <module>runtime</module>
@@ -78,6 +79,8 @@
              skipped. -->
         <left.out.lab>lab</left.out.lab>
         <left.out.window>window</left.out.window>
+        <!-- Tests with @SecondTier run only with -Dfulcrum.test.all=true, or if -Dtest selects them. -->
+        <left.out.tier>second-tier</left.out.tier>
         <!-- Number of JVMs that run test classes at the same time. Modules whose tests often wait and share nothing use
              more than one. -->
         <test.jvms>1</test.jvms>
@@ -88,6 +91,11 @@
 
     <dependencyManagement>
         <dependencies>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>testing</artifactId>
+                <version>${project.version}</version>
+            </dependency>
             <dependency>
                 <groupId>org.fulcrum</groupId>
                 <artifactId>postal</artifactId>
@@ -358,7 +366,7 @@
                     <configuration>
                         <forkCount>${test.jvms}</forkCount>
                         <argLine>${surefire.jvm.options}</argLine>
-                        <excludedGroups>${left.out.lab},${left.out.window}</excludedGroups>
+                        <excludedGroups>${left.out.lab},${left.out.window},${left.out.tier}</excludedGroups>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>
                             <fulcrum.test.launchJvm>${launch.jvm}</fulcrum.test.launchJvm>
@@ -465,6 +473,29 @@
             <id>window</id>
             <properties>
                 <left.out.window>nothing-with-windows</left.out.window>
+            </properties>
+        </profile>
+        <profile>
+            <id>all-tests</id>
+            <activation>
+                <property>
+                    <name>fulcrum.test.all</name>
+                    <value>true</value>
+                </property>
+            </activation>
+            <properties>
+                <left.out.tier>no-tier</left.out.tier>
+            </properties>
+        </profile>
+        <profile>
+            <id>selected-tests</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <properties>
+                <left.out.tier>no-tier</left.out.tier>
             </properties>
         </profile>
         <profile>

@@ -23,5 +23,10 @@
             <artifactId>archunit-junit5</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>org.fulcrum</groupId>
+            <artifactId>testing</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 </project>

@@ -61,6 +61,11 @@
             <artifactId>archunit-junit5</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>org.fulcrum</groupId>
+            <artifactId>testing</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

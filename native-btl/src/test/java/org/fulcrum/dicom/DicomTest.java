@@ -9,10 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -108,26 +109,26 @@ class DicomTest {
      * Moves all processes at random while they send messages. The output contains the seed. The seed determines the
      * order of the moves, but not their exact times.
      */
-    private void storm(int messages, int window) throws Exception {
-        String seed = Long.toString(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
+    private void storm(int messages, int window, RepetitionInfo repetition) throws Exception {
+        String seed = Long.toString(TestRun.seed() + repetition.getCurrentRepetition());
         String directory = newMailboxDirectory().toString();
         assertSucceeded(run(program(), "storm", directory, Integer.toString(messages), Integer.toString(window), seed));
     }
 
     @RepeatedTest(2)
-    void noMessageIsLostWhileAllProcessesAreMoved() throws Exception {
-        storm(FLOOD_MESSAGES, FLOOD_MESSAGES);
+    void noMessageIsLostWhileAllProcessesAreMoved(RepetitionInfo repetition) throws Exception {
+        storm(FLOOD_MESSAGES, FLOOD_MESSAGES, repetition);
     }
 
     /** Each process sleeps until the others answer. If it is not notified of a message, it sleeps forever. */
     @RepeatedTest(2)
-    void sleepingReceiversAreWokenWhileAllProcessesAreMoved() throws Exception {
-        storm(ANSWERED_MESSAGES, 1);
+    void sleepingReceiversAreWokenWhileAllProcessesAreMoved(RepetitionInfo repetition) throws Exception {
+        storm(ANSWERED_MESSAGES, 1, repetition);
     }
 
     /** The messages are longer than a ring, so a move can happen between any two of their parts. */
     @RepeatedTest(2)
-    void longMessagesArriveWhileAllProcessesAreMoved() throws Exception {
-        storm(LONG_MESSAGES, 0);
+    void longMessagesArriveWhileAllProcessesAreMoved(RepetitionInfo repetition) throws Exception {
+        storm(LONG_MESSAGES, 0, repetition);
     }
 }

@@ -6,10 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
 import org.fulcrum.dicom.CProgram.Result;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -52,8 +53,8 @@ class MessagesTest {
     }
 
     @RepeatedTest(2)
-    void firstMessageThatMeetsTheConditionIsReceived() throws Exception {
-        long seed = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    void firstMessageThatMeetsTheConditionIsReceived(RepetitionInfo repetition) throws Exception {
+        long seed = TestRun.seed() + repetition.getCurrentRepetition();
         Result result = program.run("choose", newMailboxDirectory(), MESSAGES, seed);
         assertEquals(0, result.status(), result::output);
     }

@@ -27,6 +27,7 @@ public final class MoveStorm {
     private final Runnable onMoved;
     private final List<String> successfulMoves = new ArrayList<>();
     private final List<String> failedMoves = new ArrayList<>();
+    private List<String> firstTargets = List.of();
     private int refusals;
     private boolean ended;
 
@@ -46,6 +47,11 @@ public final class MoveStorm {
         maxPauseNanos = longestPause.toNanos();
     }
 
+    /** Sets the targets of the first moves. Later moves have random targets. */
+    public void follow(List<String> targets) {
+        firstTargets = List.copyOf(targets);
+    }
+
     /** Moves the program until this many moves have succeeded, a move has failed, or the program has ended. */
     public void run(int moves) {
         run(() -> successfulMoves.size() < moves && failedMoves.isEmpty());
@@ -60,12 +66,19 @@ public final class MoveStorm {
             if (process.isEmpty() || isLost(process.get())) {
                 ended = true;
             } else {
-                String here = process.get().get("node").getAsString();
-                List<String> others =
-                        NODES.stream().filter(n -> !n.equals(here)).toList();
-                recordAnswer(home.migrate(pid, others.get(random.nextInt(others.size()))));
+                recordAnswer(
+                        home.migrate(pid, nextTarget(process.get().get("node").getAsString())));
             }
         }
+    }
+
+    /** Never returns the current node. A program that has come home by itself gets a random target instead of home. */
+    private String nextTarget(String here) {
+        List<String> others = NODES.stream().filter(n -> !n.equals(here)).toList();
+        int done = successfulMoves.size();
+        return done < firstTargets.size() && others.contains(firstTargets.get(done))
+                ? firstTargets.get(done)
+                : others.get(random.nextInt(others.size()));
     }
 
     private static boolean isLost(JsonObject process) {

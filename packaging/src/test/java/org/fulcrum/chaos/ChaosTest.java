@@ -11,17 +11,15 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.security.ClusterKey;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.parallel.Isolated;
 
-/**
- * Moves programs at random, like {@code ./fulcrum lab chaos}, with and without faults. The seed is printed.
- * {@code -Dfulcrum.test.seed=N} repeats the same random choices.
- */
-@Isolated("it needs all processors")
+/** Moves programs at random, like {@code ./fulcrum lab chaos}, with and without faults. */
+@SecondTier
 @Tag("lab")
 @Tag("chaos")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -44,8 +42,8 @@ class ChaosTest {
 
     private void moveProgramsAndCheckResults(int moves, boolean faults) throws InterruptedException {
         ChaosOptions defaults = ChaosOptions.parse("--moves", String.valueOf(moves));
-        long seed = Long.getLong("fulcrum.test.seed", defaults.seed());
-        ChaosOptions options = new ChaosOptions(moves, seed, defaults.programs(), faults, false, false, false);
+        ChaosOptions options =
+                new ChaosOptions(moves, TestRun.seed(), defaults.programs(), faults, false, false, false);
         Tally tally = new ChaosRun(lab, options).runAll();
         String table = tally.table(options);
         System.out.println(table);

@@ -15,12 +15,14 @@ import java.util.stream.IntStream;
 import org.fulcrum.install.Instructions.Step;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three clean Debian systems with systemd and without access to a mirror follow {@code docs/getting-started.md}. */
+@SecondTier
 @Tag("lab")
 @Tag("packaging.package")
 @Tag("packaging.service")

@@ -10,6 +10,7 @@ import java.util.List;
 import javax.imageio.ImageIO;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.runtime.api.Release;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Uses each part of the packages on clean Debian systems. */
+@SecondTier
 @Tag("lab")
 @Tag("packaging.package")
 @Tag("manual")

@@ -12,6 +12,8 @@ import org.fulcrum.lab.MoveStorm;
 import org.fulcrum.lab.ProgramRun;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs and jobs notice neither the sandbox of the service nor its restarts. */
+@SecondTier
 @Tag("lab")
 @Tag("packaging.service")
 @Tag("runtime.job")
@@ -86,7 +89,7 @@ class ProgramsUnderServiceTest {
                 new ProgramRun(lab, n1.node(), name + "-alone", program.script(), ProgramRun.Start.UNMANAGED).finish();
         assertEquals(0, expected.status(), expected::toString);
         ProgramRun run = new ProgramRun(lab, n1.node(), name + "-moved", program.script(), program.start());
-        MoveStorm storm = new MoveStorm(n1.node(), run.pid(TIMEOUT), 1, Duration.ofMillis(100));
+        MoveStorm storm = new MoveStorm(n1.node(), run.pid(TIMEOUT), TestRun.seed(), Duration.ofMillis(100));
         storm.run(MOVES);
         assertEquals(Optional.empty(), run.finish().differenceFrom(expected));
         assertEquals(

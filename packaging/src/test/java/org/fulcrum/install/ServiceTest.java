@@ -10,17 +10,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Runs the installed service under the kernel, cgroup v2 and systemd of a stock Debian. The other node is n1 of a lab.
  */
+@SecondTier
 @Tag("lab")
 @Tag("runtime.node.service")
-@Isolated
 @Timeout(value = 35, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ServiceTest {
     private static final String ECHO = "fulcrum run -- " + Echo.COMMAND;

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -174,6 +175,7 @@ class AccessTest {
                         .toList());
     }
 
+    @SecondTier
     @Test
     void argumentsAreShownToOwnersAndOperators() {
         assertEquals(List.of("sleep", "sleep", "sleep 9001"), commands("n1", OWNER));
@@ -194,6 +196,7 @@ class AccessTest {
         }
     }
 
+    @SecondTier
     @Test
     void idleCallersDoNotLockOutRoot() {
         String script = """
@@ -219,6 +222,7 @@ class AccessTest {
                 () -> result("n1", OWNER, "lanes").equals("ok"));
     }
 
+    @SecondTier
     @Test
     void nodeWithTheConfigurationOfTheLastReleaseNamesTheCommandToType() {
         Lab.CommandResult start = lab.exec("n1", "unshare", "--mount", "sh", "-c", """

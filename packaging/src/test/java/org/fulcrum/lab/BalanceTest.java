@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,10 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests automatic moves of busy programs. Each node can use only a part of a processor. */
-@Isolated("it measures load")
 @Tag("lab")
 @Tag("runtime.scheduling")
 @Tag("runtime.core.balance")
@@ -116,6 +115,7 @@ class BalanceTest {
         assertTrue(moved.get("why").getAsString().startsWith("leaves a crowded node: pace "), moved::toString);
     }
 
+    @SecondTier
     @Test
     void manualAutomationMovesProgramsOnlyOnRequest() {
         lab.fulcrum("n3", "policy", "automation=manual", "aggressiveness=4").requireSuccess();

@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ends the demo in the way in which users often end it. */
+@SecondTier
 @Tag("lab")
 @Tag("packaging.demo")
 class DemoTest {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +96,7 @@ class DoctorTest {
         }
     }
 
+    @SecondTier
     @Test
     void firewallsAreFoundInBothDirectionsWhileTheNodeIsStopped() throws IOException {
         NodeRuntime runtime = new NodeRuntime(lab, "n2");
@@ -115,6 +117,7 @@ class DoctorTest {
         }
     }
 
+    @SecondTier
     @Test
     void wrongKeysAndMissingMetricsAreFound() throws IOException {
         assertReports(
@@ -127,6 +130,7 @@ class DoctorTest {
                 "warning permissions: every user");
     }
 
+    @SecondTier
     @Test
     void faultsOfTheMachineAreFound() throws IOException {
         assertReports(
@@ -144,6 +148,7 @@ class DoctorTest {
                 "error permissions: user.max_user_namespaces");
     }
 
+    @SecondTier
     @Test
     void wrongConfigurationDoesNotStopOtherChecks() throws IOException {
         assertReports(doctor("", "metrics.port=many"), "error config: .*metrics.port", "ok permissions");

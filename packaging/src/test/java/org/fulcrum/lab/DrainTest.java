@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -158,6 +159,7 @@ class DrainTest {
      * The drained node and the node that requested the drain both get a new runtime. The drain must continue
      * automatically. The requesting node accepts no programs, because these would die with its runtime.
      */
+    @SecondTier
     @Test
     void drainContinuesAfterBothRuntimesAreRestarted() throws IOException {
         lab.fulcrum("n4", "cordon", "n4").requireSuccess();
@@ -217,6 +219,7 @@ class DrainTest {
      * The configuration of n3 allows this. A program that is away waits in its next system call until the runtime is
      * running again.
      */
+    @SecondTier
     @Test
     void awayProgramsStayAwayDuringShutdownIfConfigured() throws IOException {
         Echo away = new Echo("n3");
@@ -229,6 +232,7 @@ class DrainTest {
         assertEquals("n1", away.node());
     }
 
+    @SecondTier
     @Test
     void stoppedProgramIsReportedAndLeavesWhenItContinues() throws IOException {
         Echo stopped = new Echo("n2");

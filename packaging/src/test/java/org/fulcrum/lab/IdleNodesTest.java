@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests Open MPI jobs that are started on the best nodes. */
-@Isolated("it measures load")
 @ExtendWith(SharedLab.class)
+@SecondTier
 @Tag("lab")
 @Tag("runtime.scheduling")
 @Tag("native-btl.openmpi")

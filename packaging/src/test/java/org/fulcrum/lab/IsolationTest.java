@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.fulcrum.runtime.linux.Niceness;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.measure.CgroupDirectories;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -178,7 +179,7 @@ class IsolationTest {
             // The neighbour grows far beyond its admitted memory. It stays the largest process, which a full node
             // kills.
             assertEquals("500", neighbour.evaluate("grow(500)"));
-            Waits.sleep(Duration.ofSeconds(3)); // the node adjusts the limits twice per second
+            Thread.sleep(Duration.ofSeconds(3)); // the node adjusts the limits twice per second
             assertEquals("null", greedy.evaluate("grow(4000)"));
             assertEquals(KILLED, greedy.run.waitFor());
             assertEquals("501", neighbour.evaluate("grow(1)"));
@@ -193,6 +194,7 @@ class IsolationTest {
         }
     }
 
+    @SecondTier
     @Test
     void guestOfAnotherSiteGetsNoRaisedPriority() throws IOException {
         try (Program program = new Program("nice -n -30 ", PYTHON)) {
@@ -204,6 +206,7 @@ class IsolationTest {
         }
     }
 
+    @SecondTier
     @Test
     void receiverOnUnixSocketSeesTheProgramsUser() throws IOException {
         try (Program program = new Program(AS_USER, PYTHON)) {
@@ -215,6 +218,7 @@ class IsolationTest {
         }
     }
 
+    @SecondTier
     @Test
     void drainSendsPrivilegedGuestHomeAndShowsItsReasonAsText() throws IOException {
         lab.exec("n1", "install", "-m", "2755", "-g", "1235", PYTHON, "/tmp/python3")
@@ -236,6 +240,7 @@ class IsolationTest {
         }
     }
 
+    @SecondTier
     @ParameterizedTest
     @ValueSource(
             strings = {

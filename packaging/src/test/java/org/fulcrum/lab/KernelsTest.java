@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.fulcrum.runtime.linux.KernelFiles;
 import org.fulcrum.runtime.linux.ProcStat;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +80,7 @@ class KernelsTest {
         return ProcStat.parse(stat).map(ProcStat::cpuTicks).orElse(0L);
     }
 
+    @SecondTier
     @Test
     void nodeWithoutWaitKillableAcceptsNoGuests() {
         ProgramRun run = new ProgramRun(lab, home, "refused", "$UNTIL | $START cat", ProgramRun.Start.RUN);
@@ -94,6 +96,7 @@ class KernelsTest {
     }
 
     /** If the real kernel lacks mseal(2) too, the program has no seals, and must move. */
+    @SecondTier
     @Test
     void programWithSealedMemoryDoesNotMoveToNodeWithoutMseal() throws IOException {
         Process program = lab.startCommand("n1", "fulcrum", "run", "--no-auto", "--", "/usr/bin/python3", "-c", """
@@ -117,6 +120,7 @@ class KernelsTest {
         }
     }
 
+    @SecondTier
     @Test
     void nodeDoesNotStartWithoutARequiredKernelFeature() throws IOException {
         Files.writeString(home.file("/tmp/old.properties"), """

@@ -51,23 +51,12 @@ public final class LabPool implements AutoCloseable {
 
     /** Waits for a free lab. The caller can use the lab until it calls {@link #giveBack}. */
     Lab borrow() {
-        awaitFreeSlot();
+        freeSlots.acquireUninterruptibly();
         try {
             return takeOrStart();
         } catch (RuntimeException | AssertionError failed) {
             freeSlots.release();
             throw failed;
-        }
-    }
-
-    private void awaitFreeSlot() {
-        if (!freeSlots.tryAcquire()) {
-            try {
-                Turns.runIdle(freeSlots::acquire);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while it waited for a lab", e);
-            }
         }
     }
 

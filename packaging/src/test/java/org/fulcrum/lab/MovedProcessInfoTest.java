@@ -75,7 +75,7 @@ class MovedProcessInfoTest {
         long waitStart = System.nanoTime();
         move(pid, "n2");
         move(pid, "n1");
-        Waits.sleep(Duration.ofSeconds(2).minusNanos(System.nanoTime() - waitStart));
+        Thread.sleep(Duration.ofSeconds(2).minusNanos(System.nanoTime() - waitStart));
         move(pid, "n3");
         String output = run.finish().output();
         assertTrue(output.endsWith(": right\nright\n"), output);
@@ -90,7 +90,7 @@ class MovedProcessInfoTest {
         Waits.until("the program has opened its files", TIMEOUT, () -> Files.exists(home.file(directory + "opened")));
         for (String node : new String[] {"n2", "n3"}) {
             move(pid, node);
-            Waits.sleep(Duration.ofSeconds(1));
+            Thread.sleep(Duration.ofSeconds(1));
             assertEquals(node, home.process("n1", pid).orElseThrow().get("node").getAsString());
         }
         Files.createFile(home.file(directory + "over"));

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
@@ -19,10 +20,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs programs twice on n1 with the same script, most of them unmodified programs of Debian with real data. The first
- * run is not moved. The second run is moved {@value #MOVES} times between three nodes, including the home node, at
- * random moments. Both runs must have the same output, the same exit status and the same created files. A program that
- * uses large files is moved once before, so that the nodes have already read these files. The seed is printed.
- * {@code -Dfulcrum.test.seed=N} repeats the same random choices.
+ * run is not moved. The second run is moved at random moments: away, onward and home in the first tier, and 20 times
+ * between random nodes under {@code --all}. Both runs must have the same output, the same exit status and the same
+ * created files. A program that uses large files is moved once before, so that the nodes have already read these files.
  */
 @Tag("lab")
 @Tag("runtime.core.tracee")
@@ -31,13 +31,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MovedProgramsTest {
     private static final int LABS = 2;
-    private static final int MOVES = 20;
+    private static final int MOVES = TestRun.quickOrFull(3, 20);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long TAR_BYTES = 40_000_000;
     private static final long WORD_BYTES = 5_000_000;
 
     private final LabPool labs = new LabPool("t-moves", LABS, 3, MovedProgramsTest::installInputs);
-    private final long seed = Long.getLong("fulcrum.test.seed", System.nanoTime() & 0xffff);
+    private final long seed = TestRun.seed();
 
     private static void installInputs(Lab lab) {
         try {
@@ -56,7 +56,7 @@ class MovedProgramsTest {
         return Programs.ALL.stream().map(Programs.Program::name);
     }
 
-    @Execution(ExecutionMode.CONCURRENT) // not for the class, which must not run at the same time as other classes
+    @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("programs")
     void resultIsTheSameWithAndWithoutMoves(String name) throws Exception {
@@ -81,6 +81,7 @@ class MovedProgramsTest {
         }
         ProgramRun run = new ProgramRun(lab, home, name + "-moved", script, start);
         MoveStorm storm = new MoveStorm(home, run.pid(TIMEOUT), seed, maxPause(expected.elapsed()));
+        storm.follow(TestRun.quickOrFull(List.of("n2", "n3", "n1"), List.of()));
         storm.run(MOVES);
         assertEquals(List.of(), storm.failedMoves(), "moves that failed, after " + storm.successfulMoves());
         ProgramRun.Outcome actual = run.finish();

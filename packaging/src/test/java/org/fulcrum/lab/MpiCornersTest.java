@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,12 +28,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests what Open MPI jobs do apart from sending and receiving, how they end early, and that nothing is left of them.
  */
 @ExtendWith(SharedLab.class)
+@SecondTier
 @Tag("lab")
 @Tag("native-btl.openmpi")
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MpiCornersTest {
-    private static final long SEED = 20_261_203;
+    private static final long SEED = TestRun.seed();
     private static final int MOVES_WITH_WINDOWS = 8;
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 

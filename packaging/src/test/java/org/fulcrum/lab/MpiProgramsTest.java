@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * errors. These tests need neither root nor a lab, but they need the packages that {@code ./fulcrum} installs for the
  * lab.
  */
+@SecondTier
 @Tag("lab")
 @Tag("lab.programs.mpi")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class MpiTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final int MOVES = 20;
-    private static final long SEED = 20_261_123;
+    private static final long SEED = TestRun.seed();
     private static final String MANY_REPETITIONS = "100000";
 
     /** CPU time after which a rank has loaded its libraries and handles SIGUSR1, in seconds. */

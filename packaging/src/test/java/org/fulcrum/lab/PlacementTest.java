@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,10 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests on which nodes programs start, and the settings that users and root can change for a program. */
-@Isolated("it measures load")
 @Tag("lab")
 @Tag("runtime.scheduling")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -142,6 +141,7 @@ class PlacementTest {
      * Each node gets one of the computing programs. One of them is started by a shell. Programs that hardly compute
      * stay at home.
      */
+    @SecondTier
     @Test
     void partialAutomationPlacesComputingProgramsOnAllNodes() throws IOException {
         setAutomation("partial");
@@ -178,6 +178,7 @@ class PlacementTest {
      * The runtime of the home node is killed, and the next runtime must still know the settings. Then the cluster moves
      * the other programs automatically. This program is moved only on request.
      */
+    @SecondTier
     @Test
     void classAndAutoSettingSurviveARuntimeRestart() {
         startPrograms(1, "--no-auto");
@@ -204,6 +205,7 @@ class PlacementTest {
     }
 
     /** Users may only make changes that are a disadvantage for their own processes. Root may make all changes. */
+    @SecondTier
     @Test
     void usersCannotRaiseTheClassOfTheirProcesses() throws IOException {
         String source = "import os, sys; print(os.getpid(), flush=True); sys.stdin.read()";

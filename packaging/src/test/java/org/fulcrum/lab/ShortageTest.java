@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,10 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Paper, section 4.5: a node has less memory than its programs need, and swap space on a disk. */
-@Isolated("it measures load")
 @Tag("lab")
 @Tag("runtime.core.balance")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -127,6 +126,7 @@ class ShortageTest {
      * Moves a program on request. Swapped pages must move like resident pages, and must be reported as memory of the
      * program.
      */
+    @SecondTier
     @Test
     void swappedPagesMoveWithTheirProgram() {
         startPrograms(2);

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class SiteJobsTest {
     private static final int MOVES = 20;
     private static final Duration EXCHANGE_DURATION = Duration.ofSeconds(5);
-    private static final long SEED = 20_261_217;
+    private static final long SEED = TestRun.seed();
 
     private final Lab lab = Lab.upWithSites("t-site-jobs", "manual", "a:2", "b:1", "c:1");
     private final MpiLab mpi = MpiLab.on(lab);
@@ -42,6 +44,7 @@ class SiteJobsTest {
     }
 
     /** The job was not started at either of these two sites. */
+    @SecondTier
     @Test
     void ranksAtTwoForeignSitesExchangeMessages() throws InterruptedException {
         MpiJob job = startExchange(List.of("n1", "n2"));
@@ -51,7 +54,7 @@ class SiteJobsTest {
             String answer = job.move(ranks.get(i), "n" + (i + 3)).toString();
             assertTrue(answer.contains("\"moved\""), answer);
         }
-        Waits.sleep(EXCHANGE_DURATION);
+        Thread.sleep(EXCHANGE_DURATION);
         MpiLab.assertFinishesCorrectly(job, 2);
     }
 

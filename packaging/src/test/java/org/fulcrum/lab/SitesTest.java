@@ -13,19 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Tests two clusters that exchange programs as sites (paper, section 2.3). Site a has the nodes n1 and n2, site b has
  * n3 and n4.
  */
-@Isolated("it measures load")
 @Tag("lab")
 @Tag("runtime.cluster")
 @Timeout(180)
@@ -155,6 +154,7 @@ class SitesTest {
     }
 
     /** Guests must leave when the site needs its nodes for its own programs. */
+    @SecondTier
     @Test
     void guestsLeaveWhenTheSiteNeedsItsNodes() throws IOException, InterruptedException {
         Program guest = startProgram("n1", "--other-clusters");

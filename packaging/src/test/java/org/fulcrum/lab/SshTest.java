@@ -3,6 +3,7 @@ package org.fulcrum.lab;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SshTest {
     private static final int MOVES = 20;
-    private static final long SEED = 20_261_217;
+    private static final long SEED = TestRun.seed();
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     private final MpiLab mpi;

@@ -56,16 +56,18 @@ class ThreadSignalsTest {
                 assert libc.timer_create(time.CLOCK_MONOTONIC, None, ctypes.byref(timer)) == 0
                 print(os.getpid(), flush=True)
                 sys.stdin.readline()
+                earliest = time.monotonic_ns()
                 assert libc.timer_settime(timer, 0, struct.pack("4q", 0, PERIOD, 0, PERIOD), None) == 0
                 began = time.monotonic_ns()
                 while not signal.sigpending():
                     time.sleep(0.01)
                 print("pending", flush=True)
                 sys.stdin.readline()
-                missing = (time.monotonic_ns() - began) // PERIOD
+                certain, received = (time.monotonic_ns() - began) // PERIOD, 0
                 while info := signal.sigtimedwait([signal.SIGALRM], 0):
-                    missing -= 1 + info.si_uid  # si_overrun has the same offset
-                print(missing)
+                    received += 1 + info.si_uid  # si_overrun has the same offset
+                possible = (time.monotonic_ns() - earliest) // PERIOD
+                print(certain - received, received - possible, sep="\\n")
                 """;
         Process program = lab.startCommand("n1", "fulcrum", "run", "--no-auto", "--", "/usr/bin/python3", "-c", script);
         String pid = program.inputReader().readLine();
@@ -79,6 +81,8 @@ class ThreadSignalsTest {
         int missing = Integer.parseInt(program.inputReader().readLine());
         // An expiration while the program is being stopped may be lost (docs/system-calls.md).
         assertTrue(missing <= 4, () -> missing + " expirations are lost");
+        int surplus = Integer.parseInt(program.inputReader().readLine());
+        assertTrue(surplus <= 0, () -> surplus + " expirations arrived twice");
         assertEquals(0, program.waitFor());
     }
 

@@ -34,14 +34,4 @@ public final class Waits {
             throw new AssertionError("not within " + timeout.toSeconds() + " s: " + what + " " + state.get(), late);
         }
     }
-
-    /** Runs an action that only waits, for some seconds. Meanwhile, another test may work. */
-    public static void runIdle(Runnable waiting) throws InterruptedException {
-        Turns.runIdle(waiting::run);
-    }
-
-    /** Sleeps for some seconds. Meanwhile, another test may work. */
-    public static void sleep(Duration time) throws InterruptedException {
-        Turns.runIdle(() -> Thread.sleep(time));
-    }
 }

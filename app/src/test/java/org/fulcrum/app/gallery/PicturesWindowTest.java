@@ -13,6 +13,7 @@ import javafx.scene.control.TableView;
 import org.fulcrum.app.ConsoleContent;
 import org.fulcrum.app.ScreenName;
 import org.fulcrum.app.WindowCommands;
+import org.fulcrum.testing.TestRun;
 import org.fulcrum.views.Display;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.Screenshot;
@@ -21,20 +22,27 @@ import org.fulcrum.views.node.NodeView;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.testfx.api.FxRobot;
 import org.testfx.framework.junit5.ApplicationExtension;
 import org.testfx.util.WaitForAsyncUtils;
 
-/** Writes pictures of every screen to target/pictures/screens, in both themes and three sizes. */
+/** Writes pictures of every screen to target/pictures/screens, in both themes. */
 @Tag("window")
 @ExtendWith({Display.class, ApplicationExtension.class})
 class PicturesWindowTest {
     private static final Path FOLDER = Path.of("target", "pictures", "screens");
 
+    static List<Arguments> sizes() {
+        Arguments smallest = Arguments.of(1024, 640);
+        return TestRun.quickOrFull(
+                List.of(smallest), List.of(smallest, Arguments.of(1600, 1000), Arguments.of(2560, 1440)));
+    }
+
     /** The scene is not in a window, because the largest size does not fit on the display. */
     @ParameterizedTest
-    @CsvSource({"1024, 640", "1600, 1000", "2560, 1440"})
+    @MethodSource("sizes")
     void everyScreenFitsIntoTheWindow(int width, int height, FxRobot robot) throws TimeoutException {
         for (Theme theme : Theme.values()) {
             String suffix = "-" + theme.lowerCaseName() + "-" + width + "x" + height + ".png";

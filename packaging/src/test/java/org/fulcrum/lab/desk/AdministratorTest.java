@@ -14,16 +14,16 @@ import java.util.function.BooleanSupplier;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Uses the console of a lab like an administrator: drains a node, sets the level of automation, and applies a
  * recommendation. The tests check the results on the nodes and in the output of the programs.
  */
-@Isolated("it measures load")
+@SecondTier
 @Tag("lab")
 @Tag("views.drain")
 @Tag("views.policy")

@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * Uses the console of site a (nodes n1 and n2) to detach site b (node n3) and to attach it again. The test checks the
  * results on the nodes and in the output of the programs.
  */
+@SecondTier
 @Tag("lab")
 @Tag("views.sites")
 @Tag("window")

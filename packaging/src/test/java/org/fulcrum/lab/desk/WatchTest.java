@@ -11,19 +11,19 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Watches a lab with the console while programs are moved, a node dies, and all nodes go away. */
+@SecondTier
 @Tag("lab")
 @Tag("views.map")
 @Tag("views.overview")
 @Tag("views.search")
 @Tag("views.events")
 @Tag("window")
-@Isolated("the console must not miss its news because other labs take the processors")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class WatchTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

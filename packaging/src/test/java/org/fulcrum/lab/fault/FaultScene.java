@@ -109,7 +109,7 @@ final class FaultScene {
                     victimRuntime.pause();
                 }
                 resumeMove();
-                Waits.sleep(FAULT_DURATION);
+                Thread.sleep(FAULT_DURATION);
                 victimRuntime.resume();
             }
             case CUT -> {
@@ -120,7 +120,7 @@ final class FaultScene {
                 Process cut = lab.startCommand(node, "sh", "-c", command);
                 assertEquals("cut", cut.inputReader().readLine());
                 resumeMove();
-                Waits.sleep(FAULT_DURATION);
+                Thread.sleep(FAULT_DURATION);
                 assertEquals(0, cut.waitFor(), () -> "the network of " + node + " was not restored");
             }
             case FULL -> {
@@ -141,7 +141,7 @@ final class FaultScene {
         if (fault == Fault.KILLED) {
             victimRuntime.start(others);
         } else {
-            Waits.runIdle(() -> victimRuntime.awaitConnected(others)); // delayed messages arrive first
+            victimRuntime.awaitConnected(others); // delayed messages arrive first
         }
     }
 

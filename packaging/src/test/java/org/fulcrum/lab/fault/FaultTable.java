@@ -34,9 +34,14 @@ final class FaultTable {
      * @param outcome role of the node where the program is afterwards: home, source or target; or lost
      */
     record Cell(String point, String victim, Fault fault, String outcome) {
+        /** Returns the heading of the cell's column. */
+        String column() {
+            return victim + " " + fault.name().toLowerCase(Locale.ROOT);
+        }
+
         @Override
         public String toString() {
-            return point + ", " + victim + " " + fault.name().toLowerCase(Locale.ROOT) + ": " + outcome;
+            return point + ", " + column() + ": " + outcome;
         }
     }
 

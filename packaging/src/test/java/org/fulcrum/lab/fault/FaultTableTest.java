@@ -5,14 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.fulcrum.lab.LabPool;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.fault.FaultTable.Fault;
 import org.fulcrum.runtime.move.FaultPoint;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,18 +26,37 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests every cell of the table of faults in docs/protocols.md with real runtimes, signals, network interfaces and
- * memory limits. Most of the time, the tests only wait until a fault is over. So this class runs at the same time as
- * other classes, except for those that must run alone.
+ * memory limits. Most of the time, the tests only wait until a fault is over. So several labs run at the same time.
  */
-@Execution(ExecutionMode.CONCURRENT)
 @Tag("lab")
 @Tag("runtime.core.residency")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FaultTableTest {
     private static final int EXPECTED_CELLS = 137;
     private static final int SIGNALS = 15_000;
+    private static final int LABS = TestRun.quickOrFull(3, 4);
 
-    private static final int LABS = 5;
+    /** The cells of the first tier, as the column for each fault point. */
+    private static final Map<String, String> QUICK_CELLS = Map.ofEntries(
+            Map.entry("DEPART_CONNECTED", "target killed"),
+            Map.entry("DEPART_PREPARED", "target full"),
+            Map.entry("DEPART_FROZEN", "home killed"),
+            Map.entry("DEPART_CAPTURED", "target cut"),
+            Map.entry("DEPART_SENT", "target stopped"),
+            Map.entry("DEPART_READY", "target killed"),
+            Map.entry("DEPART_RUNNING", "home killed"),
+            Map.entry("DEPART_COMMITTED", "home killed"),
+            Map.entry("DEPART_PARKED", "target killed"),
+            Map.entry("ONWARD_PREPARED", "source stopped"),
+            Map.entry("ONWARD_STOPPED", "source cut"),
+            Map.entry("ONWARD_SENT", "source killed"),
+            Map.entry("ONWARD_READY", "home stopped"),
+            Map.entry("ONWARD_RUNNING", "target killed"),
+            Map.entry("ONWARD_COMMITTED", "home killed"),
+            Map.entry("RETURN_STOPPED", "home cut"),
+            Map.entry("RETURN_IN_HAND", "home killed"),
+            Map.entry("RETURN_RECEIVED", "source killed"),
+            Map.entry("RETURN_COMMITTED", "home killed"));
 
     private final LabPool labs = new LabPool("t-table", LABS, 3, lab -> {});
 
@@ -44,8 +65,24 @@ class FaultTableTest {
         labs.close();
     }
 
-    static Stream<FaultTable.Cell> cells() throws IOException {
-        return FaultTable.cells().stream();
+    static List<FaultTable.Cell> cells() throws IOException {
+        return TestRun.quickOrFull(quickCells(), FaultTable.cells());
+    }
+
+    private static List<FaultTable.Cell> quickCells() throws IOException {
+        return FaultTable.cells().stream()
+                .filter(cell -> cell.column().equals(QUICK_CELLS.get(cell.point())))
+                .toList();
+    }
+
+    @Test
+    void firstTierHasEveryFaultPointAndEveryColumn() throws IOException {
+        assertEquals(FaultPoint.values().length, quickCells().size());
+        assertEquals(columnsOf(FaultTable.cells()), columnsOf(quickCells()));
+    }
+
+    private static Set<String> columnsOf(List<FaultTable.Cell> cells) {
+        return cells.stream().map(FaultTable.Cell::column).collect(Collectors.toSet());
     }
 
     /** If the layout of the table changes, the parser could miss cells, and they would not be tested. */
@@ -96,6 +133,7 @@ class FaultTableTest {
     }
 
     /** The program is reading its input while its home node has no runtime. */
+    @Execution(ExecutionMode.CONCURRENT)
     @Test
     void awayProgramContinuesWhenHomeRuntimeIsRestarted() throws Exception {
         labs.run(lab -> {
@@ -116,6 +154,7 @@ class FaultTableTest {
     }
 
     /** While the home node has no runtime, nobody forwards the signal to the host. The signal must not be lost. */
+    @Execution(ExecutionMode.CONCURRENT)
     @Test
     void signalArrivesAfterHomeRuntimeIsRestarted() throws Exception {
         labs.run(lab -> {
@@ -151,6 +190,7 @@ class FaultTableTest {
      * The runtime of the home node is killed twice while many signals are being forwarded. Each signal must arrive
      * exactly once.
      */
+    @Execution(ExecutionMode.CONCURRENT)
     @Test
     void queuedSignalsArriveOnceWhenHomeRuntimeIsKilled() throws Exception {
         labs.run(lab -> {

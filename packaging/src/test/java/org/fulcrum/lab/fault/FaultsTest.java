@@ -12,6 +12,7 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
@@ -230,6 +231,7 @@ class FaultsTest {
         }
     }
 
+    @SecondTier
     @Test
     void programStaysHomeWhenTargetRuntimeIsKilledDuringTransfer() throws IOException {
         try (Counter counter = Counter.withMemory(lab, LARGE_BYTES)) {
@@ -242,6 +244,7 @@ class FaultsTest {
         }
     }
 
+    @SecondTier
     @Test
     void programStaysHomeWhenTargetLosesNetworkDuringTransfer() throws IOException {
         try (Counter counter = Counter.withMemory(lab, LARGE_BYTES)) {
@@ -252,6 +255,7 @@ class FaultsTest {
         }
     }
 
+    @SecondTier
     @Test
     void programIsLostWhenRuntimeOfItsHostIsKilled() throws IOException {
         try (Counter counter = Counter.withMemory(lab, SMALL_BYTES)) {
@@ -270,6 +274,7 @@ class FaultsTest {
      * The program must die like any other process. Its home node is forwarding signals to it at this moment, and must
      * not report the program as lost.
      */
+    @SecondTier
     @RepeatedTest(5)
     void awayProgramKilledDuringManySignalsIsNotReportedLost() throws IOException {
         String preparation = "import signal; signal.signal(signal.SIGRTMIN, lambda number, frame: None)";

@@ -15,6 +15,7 @@ import org.fulcrum.lab.ProgramRun;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.move.FaultPoint;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,7 @@ class RestartTest {
     }
 
     /** The new runtime relays signals before it resumes the body. The body may have caught a signal when it stopped. */
+    @SecondTier
     @Test
     void timerLosesNoExpirationIfHomeDiesWhileTheBodyIsStopped() throws IOException {
         LabNode node = LabNode.of(lab, "n1");
@@ -108,6 +110,7 @@ class RestartTest {
         }
     }
 
+    @SecondTier
     @ParameterizedTest
     @ValueSource(strings = {"no.such.key=1", "node.name=other\nstop.own=stay"})
     void restartBringsProgramsHomeIfTheNextRuntimeCouldNotTakeThemOver(String line) throws IOException {
@@ -123,6 +126,7 @@ class RestartTest {
         }
     }
 
+    @SecondTier
     @Test
     void stoppingHostWaitsForAHomeNodeThatRestarts() throws IOException {
         try (Counter counter = new Counter(lab, "")) {
@@ -140,6 +144,7 @@ class RestartTest {
         }
     }
 
+    @SecondTier
     @Test
     void stopDuringADepartureBringsTheProgramHome() throws IOException {
         try (Counter counter = Counter.withMemory(lab, 200 << 20)) {
@@ -158,6 +163,7 @@ class RestartTest {
         }
     }
 
+    @SecondTier
     @Test
     void stoppedGuestSurvivesTheStopOfItsHost() throws IOException {
         try (Counter counter = new Counter(lab, "")) {
@@ -173,6 +179,7 @@ class RestartTest {
         }
     }
 
+    @SecondTier
     @Test
     void stoppedProgramSurvivesTheRestartOfItsHomeNode() throws IOException {
         try (Counter counter = new Counter(lab, "")) {

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.node.Await;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HomeProcessTest {
     private static final int FREEZES = 300;
     private static final int SPAWN_FREEZES = 2_000;
-    private static final long SEED = Long.getLong("fulcrum.test.seed", System.nanoTime() & 0xffff);
+    private static final long SEED = TestRun.seed();
     private static final int KILLS = Integer.getInteger("fulcrum.test.kills", 8);
     private static final int MAX_KILLS = 20 * KILLS;
     private static final int CANCELLED_MOVES = 20;

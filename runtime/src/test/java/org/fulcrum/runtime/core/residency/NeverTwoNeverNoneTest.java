@@ -3,6 +3,7 @@ package org.fulcrum.runtime.core.residency;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.EnumSet;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,8 +17,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code -Dfulcrum.test.schedules=N} sets the number of schedules.
  */
 class NeverTwoNeverNoneTest {
-    private static final int SCHEDULES = Integer.getInteger("fulcrum.test.schedules", 1_000_000);
-    private static final long SEED = Long.getLong("fulcrum.test.seed", System.nanoTime());
+    private static final int FULL_SCHEDULES = 1_000_000;
+    private static final int SCHEDULES =
+            Integer.getInteger("fulcrum.test.schedules", TestRun.quickOrFull(50_000, FULL_SCHEDULES));
+    private static final long SEED = TestRun.seed();
 
     @Test
     void processHasExactlyOneLiveCopyInRandomSchedules() {
@@ -39,7 +42,7 @@ class NeverTwoNeverNoneTest {
     @EnumSource
     void violationIsFoundWhenRuleIsOmitted(Rule rule) {
         Schedules schedules = new Schedules(EnumSet.complementOf(EnumSet.of(rule)));
-        for (long seed = SEED; seed < SEED + SCHEDULES; seed++) {
+        for (long seed = SEED; seed < SEED + FULL_SCHEDULES; seed++) {
             if (schedules.run(seed) != null) {
                 System.out.printf("model without %s, schedule %d: %s%n", rule, seed - SEED, schedules.shortest());
                 return;

@@ -1,0 +1,8 @@
+/**
+ * The tier, the seed and the times of a test run. The tests of all modules use this package; no product code does.
+ * docs/development.md describes the tiers.
+ */
+@NullMarked
+package org.fulcrum.testing;
+
+import org.jspecify.annotations.NullMarked;
