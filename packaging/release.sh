@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prints the version and the commit of this checkout as Java properties. The build stores them in the runtime's jar.
 #
-# A version such as 0.1.0+20261225.102204.1 rises from commit to commit. It has the time of the commit, because a
+# A version such as 0.2.0+20261225.102204.1 rises from commit to commit. It has the time of the commit, because a
 # shallow clone cannot count all commits. The last number counts the commits of that second: a rebase creates several.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."

@@ -8,7 +8,7 @@ import java.util.Properties;
 /**
  * Identifies a build of Fulcrum.
  *
- * @param version version of the packages, such as {@code 0.1.0+20261225.102204.1}; {@code development} if Maven has not
+ * @param version version of the packages, such as {@code 0.2.0+20261225.102204.1}; {@code development} if Maven has not
  *     built these classes
  * @param commit abbreviated git commit, or {@code unknown}
  */
