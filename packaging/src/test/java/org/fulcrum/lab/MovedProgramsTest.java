@@ -102,7 +102,7 @@ class MovedProgramsTest {
 
     /** Returns the max pause between two moves, so that the moves are spread over the duration of an unmoved run. */
     private static Duration maxPause(Duration unmovedRun) {
-        return Duration.ofMillis(Math.max(20, unmovedRun.toMillis() / (3 * MOVES)));
+        return Duration.ofMillis(Math.max(20, unmovedRun.toMillis() / (3L * MOVES)));
     }
 
     private static void assertNoBodiesLeft(Lab lab) {

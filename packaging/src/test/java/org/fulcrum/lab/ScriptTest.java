@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests messages of the script {@code ./fulcrum} that need no running node. */
 class ScriptTest {
@@ -40,6 +42,19 @@ class ScriptTest {
         ScriptResult result = fulcrum("demo", "--help");
         assertEquals(0, result.status());
         assertTrue(result.text().startsWith("usage: ./fulcrum demo"), result.text());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--help, 0, usage: ./fulcrum test",
+        "--seed x, 2, the seed must be a positive number",
+        "--seed, 2, the seed must be a positive number",
+        "--near --upgrade, 2, cannot be combined"
+    })
+    void optionsOfTestAreCheckedBeforeTheBuild(String options, int status, String message) throws Exception {
+        ScriptResult result = fulcrum(("test " + options).split(" ", -1));
+        assertEquals(status, result.status(), result.text());
+        assertTrue(result.text().contains(message), result.text());
     }
 
     /** Services of systemd and programs under {@code env -i} do not have this variable. */

@@ -24,6 +24,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.platform.NodeReading;
+import org.fulcrum.testing.TestRun;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -203,7 +204,7 @@ class GossipCodecTest {
     /** Damaged bytes give a window or a WireException, never another exception. */
     @Test
     void damagedWindowIsDecodedOrRefused() {
-        Random random = new Random(42);
+        Random random = new Random(TestRun.seed());
         for (int i = 0; i < DAMAGED_WINDOWS; i++) {
             byte[] bytes = golden();
             for (int changesLeft = 1 + random.nextInt(4); changesLeft > 0; changesLeft--) {

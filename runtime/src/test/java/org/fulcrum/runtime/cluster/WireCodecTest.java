@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Random;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -73,7 +74,7 @@ class WireCodecTest {
     /** Damaged bytes give a message or a WireException, never another exception. Decoding never needs much memory. */
     @Test
     void damagedMessageIsDecodedOrRefusedWithLittleMemory() throws Exception {
-        Random random = new Random(42);
+        Random random = new Random(TestRun.seed());
         ThreadMXBean memory = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         ControlMessage[] samples = Samples.all().values().toArray(ControlMessage[]::new);
         for (int i = 0; i < DAMAGED_MESSAGES; i++) {
