@@ -89,6 +89,18 @@ static int syscalls(long rounds)
 	return 0;
 }
 
+/* Prints the seconds of CPU time that a process has used. /proc reports them only in steps of 10 ms. */
+static int cpu_time(pid_t pid)
+{
+	struct timespec used;
+	clockid_t clock;
+
+	if ((errno = clock_getcpuclockid(pid, &clock)) != 0 || clock_gettime(clock, &used) < 0)
+		err(1, "CPU time of process %d", pid);
+	printf("%.6f\n", used.tv_sec + used.tv_nsec / 1e9);
+	return 0;
+}
+
 struct call {
 	const char *name;
 	int (*prepare)(int fd); /* before each batch, not measured */
@@ -400,6 +412,8 @@ int main(int argc, char **argv)
 		return spins(atol(a));
 	if (!strcmp(mode, "syscalls"))
 		return syscalls(atol(a));
+	if (!strcmp(mode, "cpu-time"))
+		return cpu_time(atoi(a));
 	if (!strcmp(mode, "call"))
 		return repeat(a, b);
 	if (!strcmp(mode, "hold"))
@@ -412,5 +426,5 @@ int main(int argc, char **argv)
 		return sink(a, b, (size_t)n);
 	if (!strcmp(mode, "source"))
 		return source(a, b, (size_t)n);
-	errx(2, "usage: probe spin|spins N | syscalls N | call NAME FILE|DIRECTORY | hold BYTES | echo|ping|sink|source HOST PORT [N]");
+	errx(2, "usage: probe spin|spins N | syscalls N | cpu-time PID | call NAME FILE|DIRECTORY | hold BYTES | echo|ping|sink|source HOST PORT [N]");
 }

@@ -2,14 +2,23 @@ package org.fulcrum.bench;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.concurrent.ExecutionException;
+import org.fulcrum.bench.Alternation.Turn;
+import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The command {@code ./fulcrum bench [OPTIONS] [NAME…]}: runs the benches with these names, or all benches, and writes
@@ -18,36 +27,44 @@ import org.fulcrum.lab.Lab;
 public final class Bench {
     private static final String LAB = "bench";
     private static final int USAGE = 2;
-    private static final String RESULTS = "packaging/bench/results";
-    private static final List<Benches.NamedBench> ALL = Stream.concat(
-                    Benches.BASIC.stream(), Benches.WITH_OWN_FILES.stream())
-            .toList();
+
+    /** Time for a comparison without names, with the build of the other commit. It leaves 30 s of 10 minutes. */
+    private static final Duration COMPARISON_TIME = Duration.ofSeconds(570);
 
     private final Set<String> selected = new LinkedHashSet<>();
-    private final Path results = Path.of(System.getProperty("fulcrum.test.repository", "."), RESULTS);
+    private final Path results = Checkout.own().resolve("packaging/bench/results");
     private final List<Measurement> measurements = new ArrayList<>();
     private final List<Measurement> separateMeasurements = new ArrayList<>();
     private final List<String> configs = new ArrayList<>();
+    private @Nullable String against;
     private boolean quick;
     private boolean json;
 
     private Bench() {}
 
-    /**
-     * Exits with 0 if all goals were met. Exits with 1 if a bench failed or a goal was not met. Exits with 2 for
-     * invalid arguments.
-     */
-    public static void main(String[] arguments) throws Exception {
+    /** Exits with one of the statuses that {@code --help} lists. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // some locales would write decimal commas into JSON
         Bench bench = new Bench();
-        for (String argument : arguments) {
-            bench.parse(argument);
+        for (Iterator<String> words = List.of(arguments).iterator(); words.hasNext(); ) {
+            bench.parse(words.next(), words);
         }
-        System.exit(bench.run());
+        System.exit(bench.against == null ? bench.run() : bench.compare(bench.against));
     }
 
-    private void parse(String argument) {
+    private static void exitWithUsage(String problem) {
+        System.err.print("bench: " + problem + "\n" + help());
+        System.exit(USAGE);
+    }
+
+    private void parse(String argument, Iterator<String> following) {
         switch (argument) {
+            case "--against" -> {
+                if (!following.hasNext()) {
+                    exitWithUsage("--against needs a commit or a release number");
+                }
+                against = following.next();
+            }
             case "--quick" -> quick = true;
             case "--json" -> json = true;
             case "--protect-all" -> configs.addAll(List.of("n1: stream.protection=all", "n2: stream.protection=all"));
@@ -58,9 +75,8 @@ public final class Bench {
                 System.exit(0);
             }
             default -> {
-                if (ALL.stream().noneMatch(n -> n.name().equals(argument))) {
-                    System.err.print("bench: unknown option or name '" + argument + "'\n" + help());
-                    System.exit(USAGE);
+                if (Benches.ALL.stream().noneMatch(n -> n.name().equals(argument))) {
+                    exitWithUsage("unknown option or name '" + argument + "'");
                 }
                 selected.add(argument);
             }
@@ -69,9 +85,9 @@ public final class Bench {
 
     private static String help() {
         StringBuilder names = new StringBuilder();
-        ALL.forEach(n -> names.append("  %-13s %s%n".formatted(n.name(), n.description())));
+        Benches.ALL.forEach(n -> names.append("  %-13s %s%n".formatted(n.name(), n.description())));
         return """
-            usage: ./fulcrum bench [--quick] [--json] [--protect-all | --security-off] [[--only] NAME…]
+            usage: ./fulcrum bench [--quick | --against REV] [--json] [--protect-all | --security-off] [[--only] NAME…]
 
             Measures Fulcrum on this machine, in a separate lab of two nodes. Most values are compared with a baseline,
             which is measured in the same run and between the same nodes. Prints a table and writes the results to
@@ -80,6 +96,9 @@ public final class Bench {
 
               --only NAME   run only this bench; can be repeated, and the word --only can be omitted
               --quick       use fewer repetitions, and do not write the results to files
+              --against REV build a commit or a release such as 0.1, and measure both builds alternately. Prints the ratio
+                            and the spread of each figure, and writes no files. Without names, takes at most 10
+                            minutes and runs idle, small-move, calls, big-move and dicom
               --json        print JSON instead of the table
               --protect-all, --security-off
                             give the two nodes stream.protection=all or security=off; do not write the results to files
@@ -87,7 +106,37 @@ public final class Bench {
             Names, in the order in which they run:
             %s
             Exit status: 0 all goals met, 1 a bench failed or a goal was not met, 2 invalid arguments.
+            With --against, goals do not count: 1 means that a bench failed, or that a figure is worse by more than
+            15 %% and by more than its spread.
             """.formatted(names);
+    }
+
+    private int compare(String revision) throws IOException, InterruptedException {
+        Instant deadline = selected.isEmpty() ? Instant.now().plus(COMPARISON_TIME) : Instant.MAX;
+        if (quick) {
+            exitWithUsage("--quick and --against cannot be combined");
+        }
+        Optional<OtherBuild> other = OtherBuild.find(revision);
+        if (other.isEmpty()) {
+            System.err.println("bench: '" + revision + "' is neither a release nor a commit of this clone");
+            return USAGE;
+        }
+        Set<String> names = selected.isEmpty() ? Benches.COMPARED : selected;
+        List<Benches.NamedBench> benches = Benches.ALL.stream()
+                .filter(named -> names.contains(named.name()))
+                .toList();
+        System.err.println("bench: building " + other.get().describe() + ", unless it is in the cache");
+        try {
+            Path checkout = other.get().build(Collections.disjoint(names, Benches.WITH_CONSOLE) ? "runtime" : "app");
+            List<ComparedFigure> figures = new Comparison(checkout, benches, configs).run(deadline);
+            ComparisonResults compared = new ComparisonResults(other.get(), figures, RunConditions.now());
+            System.out.println(json ? compared.json() : compared.table());
+            return compared.worse().isEmpty() ? 0 : 1;
+        } catch (IOException | ExecutionException failed) {
+            System.err.println("bench: "
+                    + Objects.requireNonNullElse(failed.getCause(), failed).getMessage());
+            return 1;
+        }
     }
 
     private boolean writesResults() {
@@ -97,11 +146,10 @@ public final class Bench {
     private int run() throws IOException, InterruptedException {
         boolean complete = true;
         try (Lab lab = Lab.up(LAB, 2, Map.of(), configs)) {
-            Probe.install(lab);
-            Benches benches = new Benches(lab, quick ? Effort.QUICK : Effort.FULL);
-            for (Benches.NamedBench named : ALL) {
+            NodeBenches nodes = new NodeBenches(lab, quick ? Effort.QUICK : Effort.FULL, Turn.ALONE);
+            for (Benches.NamedBench named : Benches.ALL) {
                 if (selected.isEmpty() || selected.contains(named.name())) {
-                    complete &= run(named, benches);
+                    complete &= run(named, nodes);
                 }
             }
         }
@@ -109,14 +157,15 @@ public final class Bench {
             Results.write(results, "latest", measurements);
         }
         measurements.addAll(separateMeasurements);
-        System.out.println(json ? Results.json(measurements) : Results.table(measurements));
+        RunConditions conditions = RunConditions.now();
+        System.out.println(json ? Results.json(measurements, conditions) : Results.table(measurements, conditions));
         return complete && measurements.stream().allMatch(Measurement::isGoalMet) ? 0 : 1;
     }
 
-    private boolean run(Benches.NamedBench named, Benches benches) throws InterruptedException {
+    private boolean run(Benches.NamedBench named, NodeBenches nodes) throws InterruptedException {
         System.err.println("bench: " + named.name() + ", " + named.description());
         try {
-            List<Measurement> rows = named.bench().run(benches);
+            List<Measurement> rows = named.bench().run(nodes);
             if (!Benches.WITH_OWN_FILES.contains(named)) {
                 measurements.addAll(rows);
                 return true;

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 
@@ -59,7 +60,7 @@ final class CommandBench {
 
     private static void runScript(String script, String... arguments) throws IOException {
         List<String> words = new ArrayList<>(List.of(arguments));
-        words.addFirst(System.getProperty("fulcrum.test.repository", ".") + "/packaging/" + script);
+        words.addFirst(Checkout.product() + "/packaging/" + script);
         Lab.awaitResult(new ProcessBuilder(words).start(), TIMEOUT).requireSuccess();
     }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 
 /** Measures the window of the console with a generated cluster, beside a small cluster as the baseline. */
@@ -65,7 +66,7 @@ final class ConsoleBench {
 
     /** Runs a console with the options of the product and software rendering, on a display of its own. */
     private static Map<String, Samples> probe(int nodes, int programs, String figures) throws IOException {
-        String repository = System.getProperty("fulcrum.test.repository", ".");
+        Path repository = Checkout.product();
         Process display = new ProcessBuilder(
                         "Xvfb", "-displayfd", "1", "-screen", "0", "1600x1000x24", "-nolisten", "tcp")
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param batches number of pairs of batches with system calls; a batch takes 0.1 s
  * @param rounds number of pairs of program runs at home
- * @param bigMoves number of moves of a program with 1 GiB of memory
+ * @param bigMoves number of moves of a program with much memory
+ * @param bigMoveMib memory of that program, in MiB
  * @param warmMoves number of moves of a small program
  * @param idleSeconds duration of one measurement of an idle node, in seconds
  * @param joins number of times that a node joins the cluster
@@ -25,6 +26,7 @@ record Effort(
         int batches,
         int rounds,
         int bigMoves,
+        int bigMoveMib,
         int warmMoves,
         int idleSeconds,
         int joins,
@@ -38,8 +40,11 @@ record Effort(
         int sweepRounds) {
     /** Repetitions for results that are published. */
     static final Effort FULL =
-            new Effort(40, 7, 5, 30, 10, 5, 120, List.of(1, 2, 3, 4, 6), 3, 2_000_000, 500, 60, 3, 3);
+            new Effort(40, 7, 5, 1024, 30, 10, 5, 120, List.of(1, 2, 3, 4, 6), 3, 2_000_000, 500, 60, 3, 3);
 
     /** Repetitions for quick checks during development. */
-    static final Effort QUICK = new Effort(12, 3, 2, 10, 5, 2, 60, List.of(1, 2, 6), 1, 1_000_000, 50, 20, 1, 1);
+    static final Effort QUICK = new Effort(12, 3, 2, 1024, 10, 5, 2, 60, List.of(1, 2, 6), 1, 1_000_000, 50, 20, 1, 1);
+
+    /** Repetitions within one round of a comparison of two builds. */
+    static final Effort COMPARISON = new Effort(4, 3, 3, 256, 10, 1, 1, 60, List.of(1, 6), 1, 1_000_000, 50, 20, 1, 1);
 }

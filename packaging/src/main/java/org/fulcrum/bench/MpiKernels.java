@@ -80,12 +80,12 @@ final class MpiKernels {
     }
 
     /** Table 2 of the paper: one rank is moved to another node and back, ten times. */
-    static List<Measurement> trips(Benches benches) throws IOException, InterruptedException {
+    static List<Measurement> trips(NodeBenches nodes) throws IOException, InterruptedException {
         List<Measurement> rows = new ArrayList<>();
         try (Lab lab = Lab.up("bench-mpi", RANKS + 1)) {
             MpiPrograms.compile(lab.stateDirectory().resolve("mpi"));
             for (int i = 0; i < KERNELS.size(); i++) {
-                double stream = benches.streamBytesPerSecond(STREAM_PORT + i, STREAM_BYTES) / 1e6;
+                double stream = nodes.streamBytesPerSecond(STREAM_PORT + i, STREAM_BYTES) / 1e6;
                 rows.addAll(new MpiKernels(lab).trips(KERNELS.get(i), stream));
             }
         }

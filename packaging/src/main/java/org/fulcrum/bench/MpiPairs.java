@@ -1,114 +1,53 @@
 package org.fulcrum.bench;
 
-import com.google.gson.JsonElement;
+import static org.fulcrum.bench.PingPong.BANDWIDTH;
+import static org.fulcrum.bench.PingPong.LATENCY;
+
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.fulcrum.bench.Measurement.Goal;
 import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.Lab.CommandResult;
-import org.fulcrum.lab.MpiJob;
-import org.fulcrum.lab.MpiPrograms;
 
 /**
  * Paper §4.1, Fig. 1: measures latency and bandwidth between two ranks for several message sizes, with and without
  * DiCOM.
  */
 final class MpiPairs {
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final long POLL_INTERVAL_MILLIS = 20;
     private static final List<Integer> SIZES = List.of(1, 1024, 16_384, 65_536, 262_144, 1_048_576, 4_194_304);
-    private static final String SECONDS_PER_SIZE = "0.5";
-    private static final String LATENCY = "medianMicros";
-    private static final String BANDWIDTH = "streamMegabytesPerSecond";
+    private static final double SECONDS_PER_SIZE = 0.5;
 
     /** Nodes of the two ranks, and the Open MPI transport (BTL) between them. */
-    private enum RankPair {
-        DICOM_TWO_NODES("dicom", "n1:2", "n2 n3"),
-        TCP_VIA_HOME("tcp", "n1:2", "n2 n3"),
-        TCP_DIRECT("tcp", "n2,n3", ""),
-        DICOM_ONE_NODE("dicom", "n1:2", "n2 n2"),
-        VADER("vader", "n1:2", "");
-
-        private final String btl;
-        private final String hosts;
-        private final String targets;
-
-        RankPair(String btl, String hosts, String targets) {
-            this.btl = btl;
-            this.hosts = hosts;
-            this.targets = targets;
-        }
+    private record RankPair(String btl, String hosts, List<String> targets) {
+        static final RankPair DICOM_TWO_NODES = new RankPair("dicom", "n1:2", List.of("n2", "n3"));
+        static final RankPair TCP_VIA_HOME = new RankPair("tcp", "n1:2", List.of("n2", "n3"));
+        static final RankPair TCP_DIRECT = new RankPair("tcp", "n2,n3", List.of());
+        static final RankPair DICOM_ONE_NODE = new RankPair("dicom", "n1:2", List.of("n2", "n2"));
+        static final RankPair VADER = new RankPair("vader", "n1:2", List.of());
+        static final List<RankPair> ALL = List.of(DICOM_TWO_NODES, TCP_VIA_HOME, TCP_DIRECT, DICOM_ONE_NODE, VADER);
     }
-
-    private final Lab lab;
-    private final int rounds;
 
     /** Results of {@code pingpong}: one list per round, with one entry per message size. */
-    private final Map<RankPair, List<List<JsonObject>>> results = new EnumMap<>(RankPair.class);
+    private final Map<RankPair, List<List<JsonObject>>> results = new HashMap<>();
 
-    private MpiPairs(Lab lab, int rounds) {
-        this.lab = lab;
-        this.rounds = rounds;
-    }
+    private MpiPairs() {}
 
     static List<Measurement> measure(Effort effort) throws IOException, InterruptedException {
         try (Lab lab = Lab.up("bench-mpi", 3)) {
-            MpiPrograms.compile(lab.stateDirectory().resolve("mpi"));
-            MpiPairs pairs = new MpiPairs(lab, effort.mpiRounds());
-            for (int round = 0; round < pairs.rounds; round++) {
-                for (RankPair way : RankPair.values()) {
-                    pairs.results.computeIfAbsent(way, w -> new ArrayList<>()).add(pairs.run(way));
+            PingPong pingPong = new PingPong(lab, SIZES, SECONDS_PER_SIZE);
+            MpiPairs pairs = new MpiPairs();
+            for (int round = 0; round < effort.mpiRounds(); round++) {
+                for (RankPair way : RankPair.ALL) {
+                    pairs.results
+                            .computeIfAbsent(way, w -> new ArrayList<>())
+                            .add(pingPong.run(way.btl(), way.hosts(), way.targets()));
                 }
             }
             return pairs.rows();
-        }
-    }
-
-    private List<JsonObject> run(RankPair way) throws IOException, InterruptedException {
-        Path program = lab.stateDirectory().resolve("mpi/pingpong");
-        Path startFile = lab.stateDirectory().resolve("begin");
-        Files.deleteIfExists(startFile);
-        String sizes = SIZES.stream().map(String::valueOf).collect(Collectors.joining(","));
-        List<String> words =
-                new ArrayList<>(List.of("--mca", "btl", way.btl + ",self", "--host", way.hosts, "-n", "2"));
-        words.addAll(List.of(program.toString(), "--json", "--wait", startFile.toString()));
-        words.addAll(List.of("--sizes", sizes, "--seconds-per-size", SECONDS_PER_SIZE));
-        MpiJob job = new MpiJob(lab, TIMEOUT, program.toString(), words);
-        moveRanks(job, way.targets.isEmpty() ? List.of() : List.of(way.targets.split(" ", -1)));
-        Files.writeString(startFile, "");
-        CommandResult ended = job.end();
-        String output = ended.requireSuccess();
-        return JsonParser.parseString(output.substring(output.indexOf('{')))
-                .getAsJsonObject()
-                .getAsJsonArray("rows")
-                .asList()
-                .stream()
-                .map(JsonElement::getAsJsonObject)
-                .toList();
-    }
-
-    /** Moves each rank to its target node. */
-    private static void moveRanks(MpiJob job, List<String> targets) throws IOException, InterruptedException {
-        while (job.ranks().size() < 2 && !job.hasEnded()) {
-            Thread.sleep(POLL_INTERVAL_MILLIS);
-        }
-        List<JsonObject> ranks = job.ranks();
-        for (int i = 0; i < targets.size(); i++) {
-            String answer = job.move(ranks.get(i), targets.get(i)).toString();
-            // The cluster may already have moved the rank there automatically.
-            if (!answer.contains("\"moved\"") && !answer.contains("\"there-already\"")) {
-                throw new IOException("a rank did not move: " + answer);
-            }
         }
     }
 
@@ -196,7 +135,9 @@ final class MpiPairs {
                 .toArray();
     }
 
-    private static String bytes(int size) {
-        return size < 1024 ? size + " B" : size < 1 << 20 ? size / 1024 + " KiB" : (size >> 20) + " MiB";
+    /** Returns a power of two as a number of bytes with its unit. */
+    static String bytes(long size) {
+        int step = Long.numberOfTrailingZeros(size) / 10;
+        return (size >> (10 * step)) + " " + List.of("B", "KiB", "MiB", "GiB").get(step);
     }
 }

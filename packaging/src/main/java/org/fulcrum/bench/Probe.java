@@ -5,6 +5,8 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 
 /** A running probe program in the lab. Closing this object kills the program. Not thread-safe. */
@@ -36,10 +38,17 @@ final class Probe implements AutoCloseable {
 
     /** Copies the probe program to a directory that all nodes of a lab can read. */
     static void install(Lab lab) throws IOException {
-        Path repository = Path.of(System.getProperty("fulcrum.test.repository", "."));
-        Files.copy(
-                repository.resolve("packaging/target/bench/probe"),
-                lab.stateDirectory().resolve("bin/probe"));
+        Files.copy(program(), lab.stateDirectory().resolve("bin/probe"));
+    }
+
+    /** Returns the CPU time that a process of this machine and all its threads have used so far, in seconds. */
+    static double cpuSeconds(int pid) throws IOException {
+        Process probe = new ProcessBuilder(program().toString(), "cpu-time", String.valueOf(pid)).start();
+        return Double.parseDouble(Lab.awaitResult(probe, Duration.ofMinutes(1)).requireSuccess());
+    }
+
+    private static Path program() {
+        return Checkout.own().resolve("packaging/target/bench/probe");
     }
 
     int pid() {

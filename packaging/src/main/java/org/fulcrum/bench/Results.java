@@ -1,32 +1,32 @@
 package org.fulcrum.bench;
 
+import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Formats measurements as a table for people and as JSON. */
 final class Results {
+    static final Gson GSON = new GsonBuilder().setPrettyPrinting().create();
+
     private static final String ROW = "| %s | %s | %s | %s | %s | %s | %s |%n";
 
     private Results() {}
 
     /** Returns the measurements as a Markdown table. */
-    static String table(List<Measurement> measurements) {
+    static String table(List<Measurement> measurements, RunConditions conditions) {
         return ROW.formatted("measured", "median", "baseline", "ratio", "quartiles", "wanted", "")
                 + "|---|---:|---:|---:|---:|---:|---|\n"
                 + measurements.stream().map(Results::row).collect(Collectors.joining())
                 + "\nAll values are medians. The quartiles belong to the ratio, or to the value if there is no"
                 + " baseline. Value and baseline are measured alternately, on the same two nodes.\n"
-                + "Measured " + Instant.now().truncatedTo(ChronoUnit.SECONDS) + " on "
-                + Runtime.getRuntime().availableProcessors() + " processors, load " + load() + ".\n";
+                + conditions.describe() + "\n";
     }
 
     private static String row(Measurement m) {
@@ -41,36 +41,26 @@ final class Results {
                 m.goal().isNone() ? "" : m.isGoalMet() ? "met" : "NOT met");
     }
 
-    private static String number(double x) {
+    /** Formats a number with three digits, or without decimals if it has more. */
+    static String number(double x) {
         return String.format(Locale.ROOT, Math.abs(x) < 100 ? "%.3g" : "%,.0f", x);
-    }
-
-    private static String load() {
-        try {
-            return Files.readString(Path.of("/proc/loadavg")).split(" ", 2)[0];
-        } catch (IOException e) {
-            return "unknown";
-        }
     }
 
     /** Writes the measurements to the files {@code NAME.md} and {@code NAME.json} in a directory. */
     static void write(Path directory, String name, List<Measurement> measurements) throws IOException {
+        RunConditions conditions = RunConditions.now();
         Files.createDirectories(directory);
-        Files.writeString(directory.resolve(name + ".md"), table(measurements));
-        Files.writeString(directory.resolve(name + ".json"), json(measurements) + "\n");
+        Files.writeString(directory.resolve(name + ".md"), table(measurements, conditions));
+        Files.writeString(directory.resolve(name + ".json"), json(measurements, conditions) + "\n");
     }
 
     /** Returns the measurements as JSON. */
-    static String json(List<Measurement> measurements) {
+    static String json(List<Measurement> measurements, RunConditions conditions) {
         JsonArray rows = new JsonArray();
         measurements.forEach(m -> rows.add(json(m)));
-        JsonObject all = new JsonObject();
-        all.addProperty("takenAt", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
-        all.addProperty("kernel", System.getProperty("os.version"));
-        all.addProperty("processors", Runtime.getRuntime().availableProcessors());
-        all.addProperty("load", load());
+        JsonObject all = conditions.json();
         all.add("measurements", rows);
-        return new GsonBuilder().setPrettyPrinting().create().toJson(all);
+        return GSON.toJson(all);
     }
 
     private static JsonObject json(Measurement m) {

@@ -9,6 +9,7 @@ import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabSsh;
 import org.fulcrum.lab.NodeRuntime;
@@ -37,7 +38,7 @@ final class SweepLab implements AutoCloseable {
     record Run(double seconds, String output, long moves, double frozenSeconds) {}
 
     SweepLab() throws IOException {
-        Path script = Path.of(System.getProperty("fulcrum.test.repository", "."), "packaging/bench/sweep-job.sh");
+        Path script = Checkout.own().resolve("packaging/bench/sweep-job.sh");
         Files.copy(script, directory.resolve("job"), StandardCopyOption.COPY_ATTRIBUTES);
     }
 

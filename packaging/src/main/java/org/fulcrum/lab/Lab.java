@@ -23,6 +23,7 @@ public final class Lab implements AutoCloseable {
     /** Timeout for commands of the lab itself. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    private final Path checkout = Checkout.product();
     private final String name;
     private final Map<String, String> environment;
     private final List<String> wrapper;
@@ -215,10 +216,8 @@ public final class Lab implements AutoCloseable {
     }
 
     private Process start(List<String> arguments, ProcessBuilder.Redirect errors) {
-        Path repository =
-                Path.of(System.getProperty("fulcrum.test.repository", "..")).toAbsolutePath();
         List<String> words = new ArrayList<>(wrapper);
-        words.add(repository.resolve("packaging/lab/lab.sh").toString());
+        words.add(checkout.resolve("packaging/lab/lab.sh").toString());
         words.addAll(List.of("--name", name));
         words.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(words).redirectError(errors);

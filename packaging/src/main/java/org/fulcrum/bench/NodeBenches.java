@@ -1,0 +1,368 @@
+package org.fulcrum.bench;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.fulcrum.bench.Alternation.Turn;
+import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+
+/**
+ * The benches that share one lab of two nodes. Each bench passes its turn after a sample, while its programs are idle.
+ * Not thread-safe.
+ */
+final class NodeBenches {
+    private static final String HOME = "n1";
+    private static final String TARGET = "n2";
+    private static final int SMALL_BYTES = 65536;
+    private static final int BLOCK_BYTES = 65536;
+    private static final double MAX_RATIO_BORROWED = 1.5;
+    private static final double MAX_RATIO_INJECTED = 2.5;
+    private static final int PING_PORT = 6000;
+    private static final int STREAM_PORT = 6100;
+    private static final int BLOCKS_PORT = 6200;
+    private static final long RAW_BYTES = 128L << 20;
+    private static final int WARM_UP_SECONDS = 60;
+    private static final List<Integer> MESSAGE_SIZES = List.of(1, 1 << 20);
+    private static final double SECONDS_PER_MESSAGE_SIZE = 0.3;
+
+    private final Lab lab;
+    private final Effort effort;
+    private final Turn turn;
+    private final String targetAddress;
+
+    /** Installs the probe program in a lab of two nodes. */
+    NodeBenches(Lab lab, Effort effort, Turn turn) throws IOException {
+        this.lab = lab;
+        this.effort = effort;
+        this.turn = turn;
+        Probe.install(lab);
+        JsonElement status =
+                JsonParser.parseString(lab.script("status", "--json").requireSuccess());
+        targetAddress = find(
+                        status.getAsJsonObject().getAsJsonArray("nodes"),
+                        n -> n.get("name").getAsString().equals(TARGET))
+                .get("address")
+                .getAsString();
+    }
+
+    Effort effort() {
+        return effort;
+    }
+
+    /** Measures the memory and the CPU time that an idle node uses. */
+    List<Measurement> idle() throws IOException, InterruptedException {
+        awaitWarmUp();
+        int pid = runtimePid();
+        double[] percent = new double[3];
+        for (int i = 0; i < percent.length; i++) {
+            double before = Probe.cpuSeconds(pid);
+            long start = System.nanoTime();
+            turn.pass(); // two idle labs are measured at the same time
+            Thread.sleep(Duration.ofSeconds(effort.idleSeconds()).minusNanos(System.nanoTime() - start));
+            percent[i] = (Probe.cpuSeconds(pid) - before) / ((System.nanoTime() - start) / 1e9) * 100;
+        }
+        return List.of(
+                Measurement.withoutBaseline(
+                        "node at rest, resident", "MB", new Samples(residentBytes(pid) / 1e6), Goal.atMost(150)),
+                Measurement.withoutBaseline("node at rest, CPU", "% of a core", new Samples(percent), Goal.atMost(1)));
+    }
+
+    /**
+     * Waits until both runtimes have finished their warm-up, at most 60 s. So the warm-up does not affect the results.
+     */
+    void awaitWarmUp() throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + WARM_UP_SECONDS * 1_000_000_000L;
+        for (String node : List.of(HOME, TARGET)) {
+            Path log = lab.stateDirectory().resolve(node).resolve("runtime.log");
+            while (!Files.readString(log).contains("warm-up") && System.nanoTime() - deadline < 0) {
+                Thread.sleep(100);
+            }
+        }
+    }
+
+    /**
+     * Measures how long a small program is frozen during a move: the first move after the node's start, and later
+     * moves.
+     */
+    List<Measurement> smallMove() throws IOException, InterruptedException {
+        awaitWarmUp();
+        try (Probe probe = Probe.managed(lab, HOME, "hold " + SMALL_BYTES)) {
+            probe.line();
+            probe.move(TARGET);
+            double first = frozenMillis(probe);
+            double[] warm = new double[effort.warmMoves()];
+            for (int i = 0; i < warm.length; i++) {
+                probe.move(i % 2 == 0 ? "home" : TARGET);
+                warm[i] = frozenMillis(probe);
+                turn.pass();
+            }
+            Samples samples = new Samples(warm);
+            return List.of(
+                    Measurement.withoutBaseline("small program frozen, warm", "ms", samples, Goal.atMost(50)),
+                    Measurement.withBaseline(
+                            "small program frozen, first move",
+                            "ms",
+                            new double[] {first},
+                            "warm",
+                            new double[] {samples.median()},
+                            Goal.atMost(2)));
+        }
+    }
+
+    private double frozenMillis(Probe probe) {
+        return lastMove(probe).get("frozenMillis").getAsDouble();
+    }
+
+    /**
+     * Measures a program at home with and without Fulcrum. The runs alternate, so that both are measured under the same
+     * load.
+     */
+    List<Measurement> atHome() throws IOException, InterruptedException {
+        return List.of(atHome("at home, computing", "spin 100000000"), atHome("at home, calling", "syscalls 2000000"));
+    }
+
+    private Measurement atHome(String name, String arguments) throws IOException, InterruptedException {
+        double[] with = new double[effort.rounds()];
+        double[] without = new double[effort.rounds()];
+        for (int i = 0; i < with.length; i++) {
+            with[i] = runOnce(Probe.managed(lab, HOME, arguments));
+            without[i] = runOnce(Probe.unmanaged(lab, HOME, arguments));
+            turn.pass();
+        }
+        return Measurement.withBaseline(name, "s", with, "without Fulcrum", without, Goal.atMost(1.05));
+    }
+
+    private static double runOnce(Probe probe) throws IOException {
+        try (probe) {
+            return probe.number();
+        }
+    }
+
+    /** Compares forwarded system calls with a TCP round trip between the same two nodes. */
+    List<Measurement> calls() throws IOException, InterruptedException {
+        return List.of(
+                calls("forwarded read of a file", "read-file", MAX_RATIO_BORROWED),
+                calls("forwarded read of a pipe", "read-pipe", MAX_RATIO_BORROWED),
+                calls("forwarded write to a pipe", "write-pipe", MAX_RATIO_BORROWED),
+                calls("forwarded poll of a pipe", "poll-pipe", MAX_RATIO_BORROWED),
+                calls("poll that finds nothing", "poll-nothing", MAX_RATIO_BORROWED),
+                calls("forwarded getppid", "getppid", MAX_RATIO_INJECTED),
+                calls("forwarded umask", "umask", MAX_RATIO_INJECTED));
+    }
+
+    private Measurement calls(String name, String call, double maxRatio) throws IOException, InterruptedException {
+        double[] forwarded = new double[effort.batches()];
+        double[] roundTrip = new double[effort.batches()];
+        try (Probe echo = Probe.unmanaged(lab, TARGET, "echo " + targetAddress + " " + PING_PORT);
+                Probe away = Probe.managed(lab, HOME, "call " + call + " /etc/hostname")) {
+            echo.line();
+            away.line();
+            away.move(TARGET);
+            try (Probe ping = Probe.unmanaged(lab, HOME, "ping " + targetAddress + " " + PING_PORT)) {
+                ping.line();
+                // the first two pairs do not count: caches and compilers warm up
+                for (int i = -2; i < forwarded.length; i++) {
+                    double forwardedMicros = away.batch() / 1000;
+                    double roundTripMicros = ping.batch() / 1000;
+                    turn.pass();
+                    if (i >= 0) {
+                        forwarded[i] = forwardedMicros;
+                        roundTrip[i] = roundTripMicros;
+                    }
+                }
+            }
+        }
+        return Measurement.withBaseline(
+                name, "µs", forwarded, "TCP round trip of 64 B", roundTrip, Goal.atMost(maxRatio));
+    }
+
+    /**
+     * Measures a program that was moved: how fast it reads files of its home node, and how fast it computes. Also
+     * measures how much data a second move sends.
+     */
+    List<Measurement> away() throws IOException, InterruptedException {
+        return List.of(blocks(), computing(), secondMove());
+    }
+
+    private Measurement blocks() throws IOException, InterruptedException {
+        double[] blocks = new double[effort.batches()];
+        double[] raw = new double[effort.batches()];
+        try (Probe away = Probe.managed(lab, HOME, "call read-block /tmp")) {
+            away.line();
+            away.move(TARGET);
+            away.batch();
+            for (int i = 0; i < blocks.length; i++) {
+                blocks[i] = BLOCK_BYTES / away.batch() * 1000;
+                raw[i] = streamBytesPerSecond(BLOCKS_PORT + i, RAW_BYTES) / 1e6;
+                turn.pass();
+            }
+        }
+        return Measurement.withBaseline(
+                "file read in blocks of 64 KiB", "MB/s", blocks, "one TCP stream", raw, Goal.atLeast(0.6));
+    }
+
+    private Measurement computing() throws IOException, InterruptedException {
+        double[] moved = new double[effort.rounds()];
+        double[] stayed = new double[effort.rounds()];
+        try (Probe away = Probe.managed(lab, HOME, "spins 100000000");
+                Probe home = Probe.unmanaged(lab, HOME, "spins 100000000")) {
+            away.line();
+            home.line();
+            away.move(TARGET);
+            for (int i = 0; i < moved.length; i++) {
+                moved[i] = away.batch();
+                stayed[i] = home.batch();
+                turn.pass();
+            }
+        }
+        return Measurement.withBaseline("away, computing", "s", moved, "at home", stayed, Goal.atMost(1.01));
+    }
+
+    /**
+     * Measures how much data a second move to the same node sends. That node already has the program's code and
+     * libraries.
+     */
+    private Measurement secondMove() throws IOException {
+        try (Probe probe = Probe.managed(lab, HOME, "hold " + SMALL_BYTES)) {
+            probe.line();
+            probe.move(TARGET);
+            probe.move("home");
+            double ownKilobytes = anonymousBytes(probe) / 1e3;
+            probe.move(TARGET);
+            double sentKilobytes = lastMove(probe).get("bytes").getAsDouble() / 1e3;
+            return Measurement.withBaseline(
+                    "sent by a second move",
+                    "kB",
+                    new double[] {sentKilobytes},
+                    "its own memory",
+                    new double[] {ownKilobytes},
+                    Goal.atMost(1));
+        }
+    }
+
+    private double anonymousBytes(Probe probe) {
+        String line = lab.exec(HOME, "grep", "RssAnon:", "/proc/" + probe.pid() + "/status")
+                .requireSuccess();
+        return Double.parseDouble(line.replaceAll("[^0-9]", "")) * 1024;
+    }
+
+    /**
+     * Measures how fast a program with much memory is moved. The baseline is one TCP stream whose receiver writes the
+     * data to new memory pages.
+     */
+    List<Measurement> bigMove() throws IOException, InterruptedException {
+        double[] raw = new double[effort.bigMoves()];
+        double[] moved = new double[effort.bigMoves()];
+        for (int i = 0; i < raw.length; i++) {
+            raw[i] = streamBytesPerSecond(STREAM_PORT + i, bigBytes()) / 1e6;
+            moved[i] = bigMoveBytesPerSecond() / 1e6;
+            turn.pass();
+        }
+        return List.of(Measurement.withBaseline(
+                "moving " + MpiPairs.bytes(bigBytes()),
+                "MB/s",
+                moved,
+                "one TCP stream into fresh memory",
+                raw,
+                Goal.atLeast(0.8)));
+    }
+
+    private long bigBytes() {
+        return (long) effort.bigMoveMib() << 20;
+    }
+
+    private double bigMoveBytesPerSecond() throws IOException {
+        try (Probe probe = Probe.managed(lab, HOME, "hold " + bigBytes())) {
+            probe.line();
+            probe.move(TARGET);
+            JsonObject move = lastMove(probe);
+            return move.get("bytes").getAsDouble() / (move.get("totalMillis").getAsDouble() / 1000);
+        }
+    }
+
+    double streamBytesPerSecond(int port, long bytes) throws IOException {
+        String arguments = " " + targetAddress + " " + port + " " + bytes;
+        try (Probe sink = Probe.unmanaged(lab, TARGET, "sink" + arguments)) {
+            sink.line();
+            Probe source = Probe.unmanaged(lab, HOME, "source" + arguments);
+            try (source) {
+                return sink.number();
+            }
+        }
+    }
+
+    /** Measures messages between two ranks that have moved: one rank to the other node, and both ranks. */
+    List<Measurement> dicom() throws IOException, InterruptedException {
+        PingPong pingPong = new PingPong(lab, MESSAGE_SIZES, SECONDS_PER_MESSAGE_SIZE);
+        List<Measurement> rows = new ArrayList<>(dicom(pingPong, "on two nodes", List.of(TARGET)));
+        rows.addAll(dicom(pingPong, "away on one node", List.of(TARGET, TARGET)));
+        return rows;
+    }
+
+    private List<Measurement> dicom(PingPong pingPong, String where, List<String> targets)
+            throws IOException, InterruptedException {
+        double[] latency = new double[effort.mpiRounds()];
+        double[] bandwidth = new double[effort.mpiRounds()];
+        for (int i = 0; i < latency.length; i++) {
+            List<JsonObject> sizes = pingPong.run("dicom", HOME + ":2", targets);
+            latency[i] = sizes.getFirst().get(PingPong.LATENCY).getAsDouble();
+            bandwidth[i] = sizes.getLast().get(PingPong.BANDWIDTH).getAsDouble();
+            turn.pass();
+        }
+        return List.of(
+                Measurement.withoutBaseline(
+                        "DiCOM latency " + where + ", 1 B", "µs", new Samples(latency), Goal.none()),
+                Measurement.withoutBaseline(
+                        "DiCOM bandwidth " + where + ", 1 MiB", "MB/s", new Samples(bandwidth), Goal.none()));
+    }
+
+    private JsonObject lastMove(Probe probe) {
+        JsonElement processes = lab.json(HOME, "ps");
+        JsonElement list = processes.isJsonArray()
+                ? processes
+                : processes.getAsJsonObject().get("processes");
+        return find(list.getAsJsonArray(), p -> p.get("pid").getAsInt() == probe.pid())
+                .getAsJsonObject("lastMove");
+    }
+
+    private static JsonObject find(Iterable<JsonElement> list, Predicate<JsonObject> matches) {
+        for (JsonElement element : list) {
+            if (matches.test(element.getAsJsonObject())) {
+                return element.getAsJsonObject();
+            }
+        }
+        throw new AssertionError("no matching entry in " + list);
+    }
+
+    /**
+     * Returns the process id of the home node's runtime, as seen from this machine. The runtime is the java process
+     * among the children of the node's init process.
+     */
+    private int runtimePid() throws IOException {
+        long init = LabNode.initPid(lab, HOME);
+        String children = Files.readString(Path.of("/proc/" + init + "/task/" + init + "/children"));
+        for (String child : children.strip().split(" +", -1)) {
+            if (Files.readString(Path.of("/proc/" + child + "/comm")).strip().equals("java")) {
+                return Integer.parseInt(child);
+            }
+        }
+        throw new IOException("no java process among the children of " + HOME + ": " + children);
+    }
+
+    private static double residentBytes(int pid) throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
+                .filter(line -> line.startsWith("VmRSS:"))
+                .mapToDouble(line -> Double.parseDouble(line.replaceAll("[^0-9]", "")) * 1024)
+                .findFirst()
+                .orElseThrow();
+    }
+}

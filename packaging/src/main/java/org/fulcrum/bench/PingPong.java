@@ -1,0 +1,89 @@
+package org.fulcrum.bench;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.MpiJob;
+import org.fulcrum.lab.MpiPrograms;
+
+/** Runs the MPI program {@code pingpong}, which measures latency and bandwidth between two ranks. Not thread-safe. */
+final class PingPong {
+    /** Field of a result with the time of one message, in microseconds. */
+    static final String LATENCY = "medianMicros";
+
+    /** Field of a result with the speed of a stream of messages, in MB/s. */
+    static final String BANDWIDTH = "streamMegabytesPerSecond";
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final long POLL_INTERVAL_MILLIS = 20;
+
+    private final Lab lab;
+    private final List<Integer> sizes;
+    private final double secondsPerSize;
+
+    /**
+     * Installs the program in a lab.
+     *
+     * @param sizes sizes of the messages, in bytes
+     */
+    PingPong(Lab lab, List<Integer> sizes, double secondsPerSize) throws IOException {
+        this.lab = lab;
+        this.sizes = List.copyOf(sizes);
+        this.secondsPerSize = secondsPerSize;
+        MpiPrograms.compile(lab.stateDirectory().resolve("mpi"));
+    }
+
+    /**
+     * Runs one job, and returns one result per message size.
+     *
+     * @param btl transport of Open MPI
+     * @param hosts nodes on which the ranks start, in the format of {@code mpirun --host}
+     * @param targets nodes to which the first ranks move before the measurement
+     */
+    List<JsonObject> run(String btl, String hosts, List<String> targets) throws IOException, InterruptedException {
+        Path program = lab.stateDirectory().resolve("mpi/pingpong");
+        Path startFile = lab.stateDirectory().resolve("begin");
+        Files.deleteIfExists(startFile);
+        List<String> words = new ArrayList<>(List.of("--mca", "btl", btl + ",self", "--host", hosts, "-n", "2"));
+        words.addAll(List.of(program.toString(), "--json", "--wait", startFile.toString()));
+        words.addAll(List.of("--sizes", sizes.stream().map(String::valueOf).collect(Collectors.joining(","))));
+        words.addAll(List.of("--seconds-per-size", String.valueOf(secondsPerSize)));
+        MpiJob job = new MpiJob(lab, TIMEOUT, program.toString(), words);
+        moveRanks(job, targets);
+        Files.writeString(startFile, "");
+        String output = job.end().requireSuccess();
+        return JsonParser.parseString(output.substring(output.indexOf('{')))
+                .getAsJsonObject()
+                .getAsJsonArray("rows")
+                .asList()
+                .stream()
+                .map(JsonElement::getAsJsonObject)
+                .toList();
+    }
+
+    private static void moveRanks(MpiJob job, List<String> targets) throws IOException, InterruptedException {
+        while (job.ranks().size() < 2 && !job.hasEnded()) {
+            Thread.sleep(POLL_INTERVAL_MILLIS);
+        }
+        List<JsonObject> ranks = job.ranks();
+        if (ranks.size() < 2) {
+            throw new IOException(
+                    "the job ended before its ranks started: " + job.end().errors());
+        }
+        for (int i = 0; i < targets.size(); i++) {
+            String answer = job.move(ranks.get(i), targets.get(i)).toString();
+            // The cluster may already have moved the rank there automatically.
+            if (!answer.contains("\"moved\"") && !answer.contains("\"there-already\"")) {
+                throw new IOException("a rank did not move: " + answer);
+            }
+        }
+    }
+}
