@@ -103,7 +103,7 @@ run_tests() { # ARGUMENTS…
   started=$SECONDS
   case $selection in
     near) choose_near_tests ;;
-    upgrade) maven_options+=(-Dtest=UpgradeCheck -Dsurefire.failIfNoSpecifiedTests=false) ;;
+    upgrade) maven_options+=(-Dtest=UpgradeTest -Dsurefire.failIfNoSpecifiedTests=false) ;;
   esac
   if [[ " ${maven_options[*]}" =~ \ (-Dtest=|-Dgroups=|-pl|--projects) ]]; then
     scope=SELECTION tests='the selected tests'

@@ -73,6 +73,7 @@ class DoctorTest {
                 "ok node",
                 "ok ports: n1 reaches",
                 "ok ports: this machine reaches n1",
+                "ok release: all known nodes run release",
                 "ok clock",
                 "ok users",
                 "ok key: n1",

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** Uses files that release 1b1cbce has stored, and a program that was built with its SDK. */
+/** Uses files that release 0.0 has stored, and a program that was built with its SDK. */
 @Tag("lab")
 @Tag("runtime.node.requests")
 @Tag("runtime.mailbox")
@@ -34,7 +34,7 @@ class ReleasedFilesTest {
 
     private static Path copy(String name, Path directory) throws IOException {
         try (InputStream in =
-                Objects.requireNonNull(ReleasedFilesTest.class.getResourceAsStream("release-1b1cbce/" + name))) {
+                Objects.requireNonNull(ReleasedFilesTest.class.getResourceAsStream("release-0.0/" + name))) {
             return Files.write(directory.resolve(name), in.readAllBytes());
         }
     }

@@ -1,7 +1,9 @@
 package org.fulcrum.views;
 
+import java.util.Optional;
 import org.fulcrum.runtime.api.CpuSnapshot;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.NodeSnapshot;
 
 /** Builds the snapshot of a node. By default, the node belongs to site a, takes processes, and is half busy. */
@@ -96,6 +98,7 @@ public final class NodeBuilder {
                 availability,
                 site,
                 automation,
+                Optional.of(NodeRelease.CURRENT),
                 ageMillis);
     }
 

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -200,6 +201,7 @@ final class GeneratedCluster {
                 availability,
                 SITE,
                 "partial",
+                Optional.of(NodeRelease.CURRENT),
                 random.nextInt(1_000));
     }
 

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -148,6 +149,7 @@ final class SampleCluster {
                         NodeAvailability.OPEN,
                         "a",
                         "",
+                        Optional.of(NodeRelease.CURRENT),
                         0));
     }
 
@@ -185,6 +187,7 @@ final class SampleCluster {
                 availability,
                 "a",
                 "manual",
+                Optional.of(NodeRelease.CURRENT),
                 age);
     }
 

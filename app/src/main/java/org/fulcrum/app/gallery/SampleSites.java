@@ -131,6 +131,7 @@ final class SampleSites {
                 n.availability(),
                 site,
                 n.automation(),
+                n.release(),
                 n.ageMillis());
     }
 

@@ -136,7 +136,7 @@ public final class XsaveLayout {
      */
     public byte[] toProcessorLayout(byte[] state, byte[] current) {
         if (state.length == current.length && state.length != commonBytes) {
-            return state; // release 1b1cbce stored the state in this processor's own layout
+            return state; // release 0.0 stored the state in this processor's own layout
         }
         ByteBuffer from = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
         byte[] area = current.clone();

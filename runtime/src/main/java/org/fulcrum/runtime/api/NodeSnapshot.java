@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.api;
 
+import java.util.Objects;
+import java.util.Optional;
+
 /**
  * One member of the cluster, as its latest report describes it.
  *
@@ -28,6 +31,7 @@ package org.fulcrum.runtime.api;
  * @param site name of the site that the node belongs to
  * @param automation level of automation that the node applies, from the policy or from its own configuration: see
  *     {@link PolicySnapshot#automation}. Empty for an observer, and for a node that does not report its level
+ * @param release release of the member. Empty for other consoles, and in snapshots of the history
  * @param ageMillis age of this information, milliseconds
  */
 public record NodeSnapshot(
@@ -52,7 +56,13 @@ public record NodeSnapshot(
         NodeAvailability availability,
         String site,
         String automation,
+        Optional<NodeRelease> release,
         long ageMillis) {
+
+    /** Accepts a missing release: a console that reads the JSON of a node of release 0.1 through ssh finds none. */
+    public NodeSnapshot {
+        release = Objects.requireNonNullElse(release, Optional.empty());
+    }
 
     /** Returns the fraction of the memory that is in use, 0 to 1; 0 when the total is unknown. */
     public double memoryUsedFraction() {

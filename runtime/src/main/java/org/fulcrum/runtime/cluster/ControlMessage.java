@@ -83,8 +83,11 @@ public sealed interface ControlMessage {
     /**
      * Asks whether the receiver would accept a process. If the request has a move number, the receiver also reserves
      * the place.
+     *
+     * @param offer versions and flags of the sender; empty if the sender runs release 0.1
      */
-    record ReserveQuestion(long id, Reservation.Request request) implements NodeQuestion {}
+    record ReserveQuestion(long id, Reservation.Request request, Optional<ProtocolOffer> offer)
+            implements NodeQuestion {}
 
     /** Asks the receiver to become the home node of a new job. */
     record JobQuestion(long id, JobOwner owner) implements NodeQuestion {}
@@ -161,13 +164,17 @@ public sealed interface ControlMessage {
     /** Last answer to {@link MoveQuestion}: the result of the move. */
     record MoveEnded(long id, MoveResult result) implements Answer {}
 
-    /** Answer to {@link ReserveQuestion}. */
-    record ReserveAnswer(long id, Reservation.Reply reply) implements Answer {}
+    /**
+     * Answer to {@link ReserveQuestion}.
+     *
+     * @param offer versions and flags of the sender; empty if the question had none
+     */
+    record ReserveAnswer(long id, Reservation.Reply reply, Optional<ProtocolOffer> offer) implements Answer {}
 
     /** Answer to {@link MailQuestion}: where the mailbox is. */
     record MailAnswer(long id, MailboxLocation location) implements Answer {}
 
-    /** The level of automation that a node applies. Follows each report, whose layout release 1b1cbce must know. */
+    /** The level of automation that a node applies. Follows each report. */
     record AutomationNews(String name, long incarnation, String level) implements ControlMessage {}
 
     /** Events and losses that one node sends to another node of its site, as packed JSON. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.log.LogEvent;
 import org.jgroups.Address;
@@ -51,7 +52,7 @@ public final class ControlPlane implements AutoCloseable {
         this.directory =
                 new MemberDirectory(settings.cluster(), settings.relay().isPresent());
         this.newsFilter = new NewsFilter(settings.cluster(), directory, attached);
-        this.requests = new NodeRequests(self, settings.credentials(), directory, access, opener, group);
+        this.requests = new NodeRequests(self, settings.credentials(), directory, access, opener);
     }
 
     /**
@@ -81,13 +82,6 @@ public final class ControlPlane implements AutoCloseable {
             @Override
             public void messageReceived(Address from, ControlMessage message) {
                 handle(from, message);
-            }
-
-            @Override
-            public void legacyQuestionReceived(Address from, byte[] bytes) throws WireException {
-                requests.legacy()
-                        .orElseThrow(() -> new WireException("the group carries only news"))
-                        .receiveQuestion(from, bytes);
             }
 
             @Override
@@ -141,7 +135,7 @@ public final class ControlPlane implements AutoCloseable {
                     listener.archiveNewsReceived(news);
                 }
             }
-            default -> requests.legacy().ifPresent(legacy -> legacy.receive(from, message));
+            default -> {} // the group carries only news
         }
     }
 
@@ -220,9 +214,7 @@ public final class ControlPlane implements AutoCloseable {
             if (message instanceof NodeReport report && !report.observer()) {
                 group.join()
                         .sendTo(
-                                members.stream()
-                                        .filter(member -> !NodeAddress.isLegacy(member))
-                                        .toList(),
+                                members,
                                 new ControlMessage.AutomationNews(
                                         self, report.incarnation(), listener.ownAutomation()));
             }
@@ -325,9 +317,11 @@ public final class ControlPlane implements AutoCloseable {
         return member.equals(self) || directory.isInView(member);
     }
 
-    /** Returns whether a member runs release 1b1cbce. */
-    public boolean isLegacy(String member) {
-        return directory.address(member).filter(NodeAddress::isLegacy).isPresent();
+    /** Returns the release of a member; empty for other consoles and for unknown members. */
+    public Optional<NodeRelease> releaseOf(String member) {
+        return member.equals(self)
+                ? Optional.of(NodeRelease.CURRENT)
+                : directory.address(member).flatMap(NodeAddress::releaseOf);
     }
 
     /** Returns the sender of requests to nodes. */

@@ -3,7 +3,6 @@ package org.fulcrum.runtime.cluster;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -140,10 +139,6 @@ final class Group implements AutoCloseable {
             if (GossipCodec.isGossip(bytes, message.getOffset(), message.getLength())) {
                 inbox.gossipReceived(
                         message.getSrc(), GossipCodec.decode(bytes, message.getOffset(), message.getLength()));
-            } else if (LegacyQuestions.isQuestion(bytes, message.getOffset(), message.getLength())) {
-                inbox.legacyQuestionReceived(
-                        message.getSrc(),
-                        Arrays.copyOfRange(bytes, message.getOffset(), message.getOffset() + message.getLength()));
             } else {
                 inbox.messageReceived(message.getSrc(), codec.decode(bytes, message.getOffset(), message.getLength()));
             }

@@ -94,7 +94,7 @@ final class GroupSocket extends Socket {
         String text = String.valueOf(
                 error.getCause() instanceof CertificateException refused ? refused.getMessage() : error.getMessage());
         if (text.contains("unrecognized SSL message") || text.contains("plaintext")) {
-            return "the peer does not speak TLS; it may be an older release, or have security=off";
+            return "the peer does not speak TLS; it may have security=off, or run release 0.0";
         }
         return text.contains("Received fatal alert")
                 ? "the peer refuses the certificate of this member; it may have another CA, see its log"

@@ -9,9 +9,6 @@ interface Inbox {
     /** Receives a control message from another member. */
     void messageReceived(Address from, ControlMessage message);
 
-    /** Receives a question in a layout of {@link LegacyQuestions}. */
-    void legacyQuestionReceived(Address from, byte[] bytes) throws WireException;
-
     /** Receives a gossip window from another member. */
     void gossipReceived(Address from, List<AddressedEntry> window);
 

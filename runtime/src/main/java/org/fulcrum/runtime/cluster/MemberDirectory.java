@@ -154,13 +154,6 @@ final class MemberDirectory {
         return Optional.ofNullable(addressByName.get(name)).map(MemberAddress::address);
     }
 
-    Optional<String> nameOf(Address address) {
-        return addressByName.entrySet().stream()
-                .filter(member -> member.getValue().address.equals(address))
-                .map(Map.Entry::getKey)
-                .findFirst();
-    }
-
     /** Returns the identity that the certificate of a node must have; empty if the node is unknown. */
     Optional<Identity> identity(String name) {
         return address(name).map(known -> Identity.node(otherSite(known).orElse(site), name));

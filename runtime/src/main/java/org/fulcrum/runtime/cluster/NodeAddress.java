@@ -1,28 +1,48 @@
 package org.fulcrum.runtime.cluster;
 
+import java.util.Optional;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.jgroups.Address;
 import org.jgroups.util.UUID;
 
 /**
- * The group addresses of nodes. An address contains the version of the protocols between nodes, because gossip passes
- * addresses on unchanged, also through nodes of other releases.
+ * The group addresses of nodes. An address contains the node's release and protocol versions, because gossip passes
+ * addresses on unchanged, also through nodes of other releases. docs/protocols.md has the layout.
  */
 final class NodeAddress {
-    /** Upper half of the address: "fulcrum" in ASCII, and one byte for the version. */
+    /** Upper half of the address: "fulcrum" in ASCII, and one byte for the highest version of the protocol. */
     private static final long MARK = 0x66756c6372756d00L;
 
-    private static final int PROTOCOL_VERSION = 2;
+    /** The lower half has three bytes about the release, and then these random bits. */
+    private static final long RANDOM_BITS = (1L << 40) - 1;
 
     private NodeAddress() {}
 
+    /** Returns a new address for this node. */
     static UUID create() {
-        return new UUID(MARK | PROTOCOL_VERSION, UUID.randomUUID().getLeastSignificantBits());
+        return create(NodeRelease.CURRENT);
     }
 
-    /** Returns whether an address is random, as in release 1b1cbce. */
-    static boolean isLegacy(Address address) {
-        return address instanceof UUID uuid
-                && (uuid.getMostSignificantBits() & ~0xffL) != MARK
-                && !ConsoleAddress.matches(address);
+    static UUID create(NodeRelease release) {
+        long numbers = (long) release.minProtocol() << 16 | (long) release.major() << 8 | release.minor();
+        return new UUID(
+                MARK | release.maxProtocol(),
+                numbers << 40 | (UUID.randomUUID().getLeastSignificantBits() & RANDOM_BITS));
+    }
+
+    /** Returns the release of the node with an address; empty for a console. */
+    static Optional<NodeRelease> releaseOf(Address address) {
+        if (!(address instanceof UUID uuid) || ConsoleAddress.matches(address)) {
+            return Optional.empty();
+        }
+        if ((uuid.getMostSignificantBits() & ~0xffL) != MARK) {
+            return Optional.of(NodeRelease.V0_0);
+        }
+        int maxProtocol = (int) (uuid.getMostSignificantBits() & 0xff);
+        if (maxProtocol == NodeRelease.V0_1.maxProtocol()) {
+            return Optional.of(NodeRelease.V0_1); // the whole lower half is random
+        }
+        int numbers = (int) (uuid.getLeastSignificantBits() >>> 40);
+        return Optional.of(new NodeRelease((numbers >> 8) & 0xff, numbers & 0xff, numbers >> 16, maxProtocol));
     }
 }

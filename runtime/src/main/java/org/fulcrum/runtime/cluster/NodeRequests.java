@@ -27,6 +27,7 @@ import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Credentials;
+import org.jgroups.Address;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ public final class NodeRequests implements Peers, AutoCloseable {
     private final MemberDirectory directory;
     private final AccessControl access;
     private final RequestLinks links;
-    private final Optional<LegacyRequests> legacy;
+    private final PeerOffers offers;
     private final OpenQuestions openQuestions = new OpenQuestions();
     private final AtomicLong lastId = new AtomicLong();
     private volatile @Nullable RequestDispatcher dispatcher;
@@ -49,26 +50,18 @@ public final class NodeRequests implements Peers, AutoCloseable {
             Credentials credentials,
             MemberDirectory directory,
             AccessControl access,
-            RequestStream.Opener opener,
-            CompletableFuture<Group> group) {
+            RequestStream.Opener opener) {
         this.self = self;
         this.credentials = credentials;
         this.directory = directory;
         this.access = access;
         this.links = new RequestLinks(directory, opener);
-        this.legacy = credentials.enabled()
-                ? Optional.empty()
-                : Optional.of(new LegacyRequests(
-                        credentials.self(), directory, openQuestions, group, () -> Optional.ofNullable(dispatcher)));
+        this.offers = new PeerOffers(self, directory);
     }
 
-    Optional<LegacyRequests> legacy() {
-        return legacy;
-    }
-
-    /** Returns whether a node's release can exchange programs with this one. */
+    /** Returns false if a node is known to lack a protocol version or a feature that moves need. */
     public boolean exchangesProgramsWith(String node) {
-        return legacy.flatMap(old -> old.addressOf(node)).isEmpty();
+        return offers.mismatch(node).isEmpty();
     }
 
     /** Lets this node answer its own requests from now on. Returns the server for the requests of other members. */
@@ -212,15 +205,17 @@ public final class NodeRequests implements Peers, AutoCloseable {
 
     @Override
     public Reservation.Reply reserve(String node, Reservation.Request request) throws OperatorException {
-        var question = new ControlMessage.ReserveQuestion(nextId(), request);
-        return OpenQuestions.await(
-                node,
-                ask(
-                        node,
-                        Caller.runtimeOf(self),
-                        question,
-                        ControlMessage.ReserveAnswer.class,
-                        ControlMessage.ReserveAnswer::reply));
+        Optional<Address> address = directory.address(node);
+        // A node without a common version may be unable to read the question.
+        Optional<String> mismatch = offers.mismatch(node);
+        if (mismatch.isPresent()) {
+            return Reservation.Reply.otherRelease(mismatch.get());
+        }
+        var question = new ControlMessage.ReserveQuestion(nextId(), request, Optional.of(ProtocolOffer.CURRENT));
+        ControlMessage.ReserveAnswer answer = OpenQuestions.await(
+                node, ask(node, Caller.runtimeOf(self), question, ControlMessage.ReserveAnswer.class, whole -> whole));
+        address.ifPresent(asked -> answer.offer().ifPresent(offer -> offers.store(node, asked, offer)));
+        return answer.reply();
     }
 
     @Override
@@ -274,8 +269,7 @@ public final class NodeRequests implements Peers, AutoCloseable {
         try {
             access.check(node, request);
             OpenQuestion open = openQuestions.create(node, request);
-            legacy.flatMap(old -> old.addressOf(node))
-                    .ifPresentOrElse(member -> legacy.orElseThrow().send(member, open), () -> links.send(open));
+            links.send(open);
             return open.finalAnswer();
         } catch (OperatorException refused) {
             return CompletableFuture.completedFuture(

@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.cluster;
 
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -96,13 +95,6 @@ final class OpenQuestions {
                         && reserve.request().motive().isEmpty()
                 ? RESERVE_TIMEOUT_MILLIS
                 : ANSWER_TIMEOUT_MILLIS;
-    }
-
-    /** Passes the answer of a node to its question, if that is still open. */
-    void receive(String node, ControlMessage.Answer answer) {
-        Optional.ofNullable(questions.get(answer.id()))
-                .filter(open -> open.node().equals(node))
-                .ifPresent(open -> open.receive(answer));
     }
 
     /** Ends all open questions to the matching nodes with an error. */

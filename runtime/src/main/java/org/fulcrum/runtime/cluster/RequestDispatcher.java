@@ -10,6 +10,7 @@ import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Peers;
+import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
@@ -145,7 +146,7 @@ final class RequestDispatcher {
                 new ControlMessage.PolicyAnswer(id, policy.orderSite(q.site(), q.order(), caller));
             case ControlMessage.ForbidQuestion q ->
                 new ControlMessage.PolicyAnswer(id, policy.forbid(q.name(), q.forbidden(), caller));
-            case ControlMessage.ReserveQuestion q -> new ControlMessage.ReserveAnswer(id, handler.reserve(q.request()));
+            case ControlMessage.ReserveQuestion q -> reserve(peer, q);
             case ControlMessage.JobQuestion q -> new ControlMessage.JobAnswer(id, handler.admitJob(q.owner()));
             case ControlMessage.FilesQuestion q ->
                 new ControlMessage.FilesAnswer(id, handler.compareFiles(q.user(), q.files()));
@@ -155,6 +156,19 @@ final class RequestDispatcher {
             case ControlMessage.DismissQuestion q -> archive.dismiss(q, caller);
             case ControlMessage.MoveQuestion q -> throw new IllegalArgumentException("a move has two answers");
         };
+    }
+
+    /** Reserves a place only for a home node that fits this node. */
+    private ControlMessage.Answer reserve(Identity home, ControlMessage.ReserveQuestion question)
+            throws OperatorException {
+        ProtocolOffer offer = question.offer().orElse(ProtocolOffer.V0_1);
+        Optional<String> mismatch =
+                offer.mismatch(home.name(), credentials.self().name(), ProtocolOffer.CURRENT);
+        Reservation.Reply reply = mismatch.isPresent()
+                ? Reservation.Reply.otherRelease(mismatch.get())
+                : handler.reserve(question.request());
+        return new ControlMessage.ReserveAnswer(
+                question.id(), reply, question.offer().map(received -> ProtocolOffer.CURRENT));
     }
 
     /** Returns the site of a node if that is another site; empty for a node of the local site. */

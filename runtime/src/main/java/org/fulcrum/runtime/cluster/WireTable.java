@@ -9,7 +9,6 @@ import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
-import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.security.Identity;
 
 /**
@@ -18,8 +17,7 @@ import org.fulcrum.runtime.security.Identity;
  * {@link GossipCodec} begin with this byte.
  */
 final class WireTable {
-    private static final int MIN_TEXT_BYTES = 2;
-    static final List<NodeAvailability.Order> ORDERS = List.of(NodeAvailability.Order.values());
+    private static final List<NodeAvailability.Order> ORDERS = List.of(NodeAvailability.Order.values());
     private static final List<MailboxLocation.Code> LOCATION_CODES = List.of(MailboxLocation.Code.values());
 
     private WireTable() {}
@@ -29,11 +27,11 @@ final class WireTable {
         kryo.register(ControlMessage.Farewell.class, farewell(), 11);
         kryo.register(ControlMessage.ExplainQuestion.class, explainQuestion(), 12);
         kryo.register(ControlMessage.MoveQuestion.class, moveQuestion(), 13);
-        kryo.register(ControlMessage.ReserveQuestion.class, reserveQuestion(), 14);
+        kryo.register(ControlMessage.ReserveQuestion.class, ReserveLayouts.question(), 14);
         kryo.register(ControlMessage.ExplainAnswer.class, explainAnswer(), 15);
         kryo.register(ControlMessage.MoveAccepted.class, moveAccepted(), 16);
         kryo.register(ControlMessage.MoveEnded.class, moveEnded(), 17);
-        kryo.register(ControlMessage.ReserveAnswer.class, reserveAnswer(), 18);
+        kryo.register(ControlMessage.ReserveAnswer.class, ReserveLayouts.answer(), 18);
         kryo.register(ControlMessage.ErrorAnswer.class, errorAnswer(), 19);
         kryo.register(ControlMessage.ReportRequest.class, reportRequest(), 20);
         kryo.register(ControlMessage.AvailabilityQuestion.class, availabilityQuestion(), 21);
@@ -89,13 +87,13 @@ final class WireTable {
                                 Identity.node(WireFields.text(in), WireFields.text(in)))));
     }
 
-    static void mailAddress(Output out, Address address) {
+    private static void mailAddress(Output out, Address address) {
         WireFields.text(out, address.home());
         out.writeInt(address.pid());
         out.writeLong(address.start());
     }
 
-    static Address mailAddress(Input in) {
+    private static Address mailAddress(Input in) {
         return new Address(WireFields.text(in), in.readInt(), in.readLong());
     }
 
@@ -161,16 +159,6 @@ final class WireTable {
                         new MoveOrder(in.readBoolean(), WireFields.optional(in, WireParts::motive))));
     }
 
-    private static MessageLayout<ControlMessage.ReserveQuestion> reserveQuestion() {
-        return new MessageLayout<>(
-                4,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    request(out, m.request());
-                },
-                in -> new ControlMessage.ReserveQuestion(in.readLong(), request(in)));
-    }
-
     private static MessageLayout<ControlMessage.ExplainAnswer> explainAnswer() {
         return new MessageLayout<>(
                 1,
@@ -194,16 +182,6 @@ final class WireTable {
                     WireParts.result(out, m.result());
                 },
                 in -> new ControlMessage.MoveEnded(in.readLong(), WireParts.result(in)));
-    }
-
-    private static MessageLayout<ControlMessage.ReserveAnswer> reserveAnswer() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    reply(out, m.reply());
-                },
-                in -> new ControlMessage.ReserveAnswer(in.readLong(), reply(in)));
     }
 
     private static MessageLayout<ControlMessage.ErrorAnswer> errorAnswer() {
@@ -279,42 +257,5 @@ final class WireTable {
         out.writeLong(id);
 
         out.writeInt(pid);
-    }
-
-    private static void request(Output out, Reservation.Request r) {
-        WireParts.key(out, r.process());
-        out.writeLong(r.moveId());
-        out.writeLong(r.bytes());
-        out.writeInt(r.uid());
-        WireFields.list(out, r.cpu().needs(), WireFields::text);
-        WireFields.list(out, r.cpu().withheld(), WireFields::text);
-        out.writeBoolean(r.cpu().mismatchAllowed());
-        WireFields.optional(out, r.motive(), WireParts::motive);
-        WireFields.text(out, r.site());
-    }
-
-    private static Reservation.Request request(Input in) {
-        return new Reservation.Request(
-                WireParts.key(in),
-                in.readLong(),
-                in.readLong(),
-                in.readInt(),
-                new Reservation.Cpu(
-                        WireFields.list(in, MIN_TEXT_BYTES, WireFields::text),
-                        WireFields.list(in, MIN_TEXT_BYTES, WireFields::text),
-                        in.readBoolean()),
-                WireFields.optional(in, WireParts::motive),
-                WireFields.text(in));
-    }
-
-    private static void reply(Output out, Reservation.Reply r) {
-        WireParts.reasons(out, r.reasons());
-        WireFields.text(out, r.host());
-        out.writeInt(r.port());
-        WireFields.text(out, r.token());
-    }
-
-    private static Reservation.Reply reply(Input in) {
-        return new Reservation.Reply(WireParts.reasons(in), WireFields.text(in), in.readInt(), WireFields.text(in));
     }
 }

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.NativeMemory;
@@ -139,7 +140,7 @@ final class HomeLine {
             newStream.send(
                     Frames.REATTACHED,
                     0,
-                    Wire.writer().putBoolean(residency.isFrozen()).payload());
+                    Wire.reattached(new Wire.Reattached(residency.isFrozen(), NodeRelease.CURRENT.maxProtocol())));
         } catch (IOException e) {
             // The reader of this stream gets the same error.
             LOG.debug("no REATTACHED sent for guest {}: {}", guest.key(), e.getMessage());

@@ -104,13 +104,18 @@ enum Finding {
             "foreign",
             "the target node accepts no guests of the program's site at the moment",
             "choose another node; `fulcrum sites` shows which sites are attached"),
+    /** The home node and the target node have no protocol version in common, or one lacks a required feature. */
+    OTHER_RELEASE(
+            "other-release",
+            "the releases of the home node and the target node cannot exchange programs",
+            "upgrade the older node; `fulcrum nodes` shows mixed releases"),
     /** Nodes do not move the process automatically, because a person moved it recently. */
     HELD("held", "a person moved the process recently", "move the process yourself, or wait"),
     /** The process already runs on the node that the order names. */
     THERE_ALREADY("there-already", "the process is already on that node", "nothing");
 
-    private static final Set<Finding> TARGET_FINDINGS =
-            EnumSet.of(NO_MEMORY, CPU_FEATURES, CPU_HELD, KERNEL, CORDONED, UNWELCOME, FOREIGN, THERE_ALREADY);
+    private static final Set<Finding> TARGET_FINDINGS = EnumSet.of(
+            NO_MEMORY, CPU_FEATURES, CPU_HELD, KERNEL, CORDONED, UNWELCOME, FOREIGN, OTHER_RELEASE, THERE_ALREADY);
 
     private final String code;
     private final String meaning;

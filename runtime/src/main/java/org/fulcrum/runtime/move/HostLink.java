@@ -28,7 +28,6 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     private final ReattachAddress reattachAddress;
     private final FrameStream stream;
     private final Events events;
-    private byte[] pagesTarget = new byte[0];
     private final LinkedBlockingQueue<Frame> answers = new LinkedBlockingQueue<>();
     private volatile boolean readByLoop;
     private volatile String breakCause = "";
@@ -70,8 +69,8 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
      * @param token token for reconnecting, valid as long as the body lives; empty until the host has sent a token
      */
     record ReattachAddress(String host, int port, String token) {
-        /** Returns whether the host runs release 1b1cbce, whose tokens do not name their issuer. */
-        boolean isLegacy() {
+        /** Returns whether the token does not name its issuer. Only hosts of release 0.0 issue such tokens. */
+        boolean lacksIssuer() {
             return !token.isEmpty() && !token.contains("@");
         }
     }
@@ -240,9 +239,7 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
         send(Frames.STOP, Wire.texts(List.copyOf(missing)));
         try {
             FrameReader image = new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS));
-            CapturedProcess sent = reattachAddress.isLegacy()
-                    ? ImageCodec.legacyCapturedProcess(image)
-                    : ImageCodec.capturedProcess(image);
+            CapturedProcess sent = ImageCodec.capturedProcess(image);
             return new CapturedProcess(
                     HostImage.checked(sent.image(), before, server.isFromOtherSite(stream)),
                     sent.pageRuns(),
@@ -257,17 +254,15 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
      * Orders the host to open the connection for SEND_PAGES. Called before the body stops, because a handshake is slow.
      */
     void connectPages(String host, int port, String token) throws MoveFailed {
-        pagesTarget =
-                Wire.writer().putString(host).putInt(port).putString(token).payload();
-        if (!reattachAddress.isLegacy()) {
-            send(Frames.CONNECT_PAGES, pagesTarget);
-            await(Frames.PAGES_CONNECTED, STEP_TIMEOUT_MILLIS);
-        }
+        send(
+                Frames.CONNECT_PAGES,
+                Wire.writer().putString(host).putInt(port).putString(token).payload());
+        await(Frames.PAGES_CONNECTED, STEP_TIMEOUT_MILLIS);
     }
 
     /** Orders the host to send the pages to the target of {@link #connectPages}. */
     void sendPages() throws MoveFailed {
-        send(Frames.SEND_PAGES, reattachAddress.isLegacy() ? pagesTarget : new byte[0]);
+        send(Frames.SEND_PAGES, new byte[0]);
     }
 
     /** Informs the host that its body is no longer needed, and closes the stream. */

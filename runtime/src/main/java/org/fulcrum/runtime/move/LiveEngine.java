@@ -97,7 +97,7 @@ public final class LiveEngine implements Engine {
                 (process, cause) -> cause.equals(EngineStop.HOST_STOPS)
                         ? engineStop.forceHome(process)
                         : bringHome.apply(process.pid()));
-        new Recovery(context, processes, hostEvents).run(credentials.enabled());
+        new Recovery(context, processes, hostEvents).run();
         postOffice = new PostOffice(
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
         examination = new Examination(settings, peers, pauseEstimate, fileComparisons);

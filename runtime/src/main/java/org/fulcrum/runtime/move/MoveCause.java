@@ -22,7 +22,7 @@ public final class MoveCause {
     private static final String ORDER = "order";
     private static final String OTHER = "other";
 
-    /** Orders of other nodes and of older releases carry their motive only as text. */
+    /** Orders of other nodes carry their motive only as text. */
     private static final Map<String, String> WORD_BY_PHRASE = Stream.concat(
                     Stream.of(Cause.values())
                             .map(cause -> Map.entry(cause.phrase(), cause.name().toLowerCase(Locale.ROOT))),

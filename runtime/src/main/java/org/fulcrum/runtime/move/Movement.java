@@ -107,7 +107,7 @@ final class Movement {
             FrameReader r = new FrameReader(link.await(Frames.PREPARED, HostLink.STEP_TIMEOUT_MILLIS));
             String pagesToken = r.string(StreamServer.MAX_TOKEN_BYTES);
             String reattachToken = r.string(StreamServer.MAX_TOKEN_BYTES);
-            if (link.reattachAddress(reattachToken).isLegacy()) {
+            if (link.reattachAddress(reattachToken).lacksIssuer()) {
                 throw new IOException("its token names no issuer");
             }
             List<String> missing = Wire.texts(new FrameReader(r.bytes(1 << 20)));

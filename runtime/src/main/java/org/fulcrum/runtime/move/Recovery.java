@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
-import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.residency.Takeover;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.Clocks;
@@ -57,17 +57,11 @@ final class Recovery {
      * Takes over all recorded processes in parallel, and waits for the result. Processes that have ended are deleted
      * from the journal.
      *
-     * @throws IOException if a host cannot be reached because this node uses TLS; no process is changed then
+     * @throws IOException if a process waits on a host of release 0.0; no process is changed then
      */
-    void run(boolean usesTls) throws IOException {
+    void run() throws IOException {
         List<Journal.Entry> entries = journal.read();
-        for (Journal.Entry entry : entries) {
-            Journal.AwayLocation away = entry.away();
-            if (usesTls && away != null && away.address().isLegacy() && exists(entry)) {
-                throw new IOException("process " + entry.pid() + " waits on " + away.node()
-                        + ", whose release 1b1cbce has no TLS; start this node with security=off within 5 min");
-            }
-        }
+        requireReachableHosts(entries);
         List<Thread> threads = entries.stream().map(this::startTakeOver).toList();
         try {
             for (Thread thread : threads) {
@@ -75,6 +69,17 @@ final class Recovery {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** This release cannot talk to a host of release 0.0. A runtime of release 0.1 can still save the program. */
+    static void requireReachableHosts(List<Journal.Entry> entries) throws IOException {
+        for (Journal.Entry entry : entries) {
+            Journal.AwayLocation away = entry.away();
+            if (away != null && away.address().lacksIssuer() && exists(entry)) {
+                throw new IOException("process " + entry.pid() + " waits on " + away.node()
+                        + ", which runs release 0.0; start release 0.1 on this node with security=off within 5 min");
+            }
         }
     }
 
@@ -130,10 +135,10 @@ final class Recovery {
             throws IOException {
         Deputy deputy = HomeProcess.recover(entry.image(), location.stage());
         HostLink link;
-        boolean frozen;
+        Wire.Reattached host;
         try {
             link = new HostLink(location.node(), location.address(), connect(location), events);
-            frozen = new FrameReader(awaitReattached(link)).bool();
+            host = Wire.reattached(awaitReattached(link));
         } catch (IOException e) {
             deputy.close();
             throw e;
@@ -147,12 +152,16 @@ final class Recovery {
         ManagedProcess.Away away = new ManagedProcess.Away(deputy, loop, link, entry.image(), parked);
         process.setAway(away);
         loop.start();
-        if (frozen) {
+        if (host.frozen()) {
             away.thaw();
         }
         preventWrites(process, link);
-        if (location.address().isLegacy()) {
-            link.control(Frames.NEED_HOME, 0, Wire.text("its host runs release 1b1cbce"));
+        if (!NodeRelease.CURRENT.speaks(host.protocol())) {
+            link.control(
+                    Frames.NEED_HOME,
+                    0,
+                    Wire.text("its host speaks protocol " + host.protocol() + ", and its home node runs release "
+                            + NodeRelease.CURRENT.describe()));
         }
         LOG.info(
                 LogEvent.PROGRAM_RECOVERED,

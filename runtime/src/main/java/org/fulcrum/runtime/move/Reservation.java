@@ -62,6 +62,11 @@ public final class Reservation {
             reasons = List.copyOf(reasons);
         }
 
+        /** Returns the refusal of a move between two nodes whose releases do not fit. */
+        public static Reply otherRelease(String text) {
+            return new Reply(List.of(Finding.OTHER_RELEASE.blocker(text)), "", 0, "");
+        }
+
         /** Returns true if the target node accepts the process. */
         public boolean accepted() {
             return reasons.stream().noneMatch(r -> r.severity() == Reason.Severity.BLOCKER);

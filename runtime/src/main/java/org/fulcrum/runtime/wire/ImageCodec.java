@@ -73,13 +73,6 @@ public final class ImageCodec {
                 new ProcessUsage(whole, threads, peaks));
     }
 
-    /** Decodes a captured process that a host of release 1b1cbce has sent. */
-    public static CapturedProcess legacyCapturedProcess(FrameReader r) throws FrameException {
-        CapturedProcess captured = state(r, false);
-        r.requireEnd();
-        return captured;
-    }
-
     private static void settings(FrameWriter w, ProcessSettings s) {
         w.putInt(s.protectionKeys())
                 .putInt(s.futureLocks())
@@ -175,7 +168,7 @@ public final class ImageCodec {
     }
 
     /**
-     * Decodes an image from the journal. Also decodes images of the previous release.
+     * Decodes an image from the journal. Also decodes images of release 0.0.
      *
      * @param withScheduling whether the image contains the scheduling settings of the threads
      */

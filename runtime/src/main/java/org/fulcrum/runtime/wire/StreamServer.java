@@ -198,7 +198,7 @@ public final class StreamServer implements AutoCloseable {
             throw new IOException("received a frame of type " + stream.type() + " instead of OPEN");
         }
         FrameReader reader = stream.reader();
-        String number = Tickets.numberOf(reader.string(MAX_TOKEN_BYTES)); // release 1b1cbce sends the whole token
+        String number = reader.string(MAX_TOKEN_BYTES);
         int purpose = reader.u8();
         boolean endsTls = reader.remaining() > 0 && reader.bool() && client.mayEndTls(stream, purpose);
         reader.requireEnd();

@@ -5,6 +5,7 @@ import java.util.List;
 import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.security.Identity;
@@ -24,10 +25,29 @@ public final class Wire {
         return new FrameWriter(FrameStream.MAX_FRAME_BYTES);
     }
 
-    /** Encodes the first frame of a connection. Without TLS, the frame is that of release 1b1cbce. */
+    /** Encodes the first frame of a connection. */
     public static byte[] open(String number, int purpose, boolean mayEndTls) {
         FrameWriter w = writer().putString(number).putU8(purpose);
         return (mayEndTls ? w.putBoolean(true) : w).payload();
+    }
+
+    /**
+     * The first answer of a host to a restarted home.
+     *
+     * @param frozen whether the body is frozen
+     * @param protocol version of the protocol in which the host serves the body
+     */
+    public record Reattached(boolean frozen, int protocol) {}
+
+    /** Encodes the payload of REATTACHED. */
+    public static byte[] reattached(Reattached answer) {
+        return writer().putBoolean(answer.frozen()).putU8(answer.protocol()).payload();
+    }
+
+    /** Decodes the payload of REATTACHED. A host of release 0.1 sends no version. */
+    public static Reattached reattached(byte[] payload) throws FrameException {
+        FrameReader r = new FrameReader(payload);
+        return new Reattached(r.bool(), r.remaining() > 0 ? r.u8() : NodeRelease.V0_1.maxProtocol());
     }
 
     /** Encodes one text, of which at most 2,000 characters are kept. */
@@ -46,7 +66,7 @@ public final class Wire {
         return put(writer(), file).payload();
     }
 
-    /** Writes hash and stamp as one text. An older node takes this text for another hash, and requests the contents. */
+    /** Writes hash and stamp as one text. */
     private static FrameWriter put(FrameWriter w, FileIdentity file) {
         return w.putString(file.path()).putLong(file.size()).putString(file.hash() + "/" + file.stamp());
     }

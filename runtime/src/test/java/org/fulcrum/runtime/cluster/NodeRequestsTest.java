@@ -1,21 +1,26 @@
 package org.fulcrum.runtime.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.node.membership.FramedRequests;
 import org.fulcrum.runtime.security.Caller;
@@ -24,7 +29,6 @@ import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.wire.StreamServer;
-import org.jgroups.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,13 +45,8 @@ class NodeRequestsTest {
     private final BlockingQueue<RequestStream> connections = new LinkedBlockingQueue<>();
 
     @AutoClose
-    private final NodeRequests requests = new NodeRequests(
-            "n1",
-            credentials,
-            directory,
-            AccessControl.CONSOLE,
-            FramedRequests.opener(credentials),
-            new CompletableFuture<>());
+    private final NodeRequests requests =
+            new NodeRequests("n1", credentials, directory, AccessControl.CONSOLE, FramedRequests.opener(credentials));
 
     private StreamServer port(String certificateName) throws IOException {
         StreamServer port = new StreamServer(
@@ -57,8 +56,12 @@ class NodeRequestsTest {
     }
 
     private void announce(StreamServer port) {
+        announce(port, NodeRelease.CURRENT);
+    }
+
+    private void announce(StreamServer port, NodeRelease release) {
         directory.storeSender(
-                Reports.node("n2").address("127.0.0.1:" + port.port()).build(), UUID.randomUUID());
+                Reports.node("n2").address("127.0.0.1:" + port.port()).build(), NodeAddress.create(release));
     }
 
     private static OperatorException failure(CompletableFuture<?> answer) {
@@ -124,11 +127,52 @@ class NodeRequestsTest {
     private static long reserveTimeoutMillis(long moveId, Optional<MoveOrder.Motive> motive) {
         Reservation.Request r = Samples.request(moveId);
         return OpenQuestions.timeoutMillis(new ControlMessage.ReserveQuestion(
-                1, new Reservation.Request(r.process(), moveId, r.bytes(), r.uid(), r.cpu(), motive, r.site())));
+                1,
+                new Reservation.Request(r.process(), moveId, r.bytes(), r.uid(), r.cpu(), motive, r.site()),
+                Optional.empty()));
     }
 
     @Test
-    void memberWithTlsExchangesNoRequestsThroughTheGroup() {
-        assertTrue(requests.legacy().isEmpty());
+    void moveToNodeWithoutCommonProtocolIsRefusedWithoutAQuestion() throws Exception {
+        try (StreamServer port = port("n2")) {
+            announce(port, NodeRelease.V0_1);
+            assertFalse(requests.exchangesProgramsWith("n2"));
+            assertEquals(
+                    List.of(
+                            Reason.blocker(
+                                    "other-release",
+                                    "n1 runs release " + NodeRelease.CURRENT.describe()
+                                            + " and n2 runs release 0.1 (protocol 2), so they exchange no programs; upgrade n2")),
+                    requests.reserve("n2", Samples.request(5)).reasons());
+            assertTrue(connections.isEmpty());
+
+            announce(port);
+            assertTrue(requests.exchangesProgramsWith("n2"));
+        }
+    }
+
+    @Test
+    void nodeThatLacksAFeatureIsNoTargetUntilItRestarts() throws Exception {
+        try (StreamServer port = port("n2")) {
+            announce(port);
+            assertTrue(requests.exchangesProgramsWith("n2"));
+            FutureTask<Reservation.Reply> reply = new FutureTask<>(() -> requests.reserve("n2", Samples.request(5)));
+            Thread.startVirtualThread(reply);
+            try (RequestStream stream = connections.take()) {
+                var question = assertInstanceOf(
+                        ControlMessage.ReserveQuestion.class,
+                        codec.decodeRequest(stream.receive()).question());
+                assertEquals(Optional.of(ProtocolOffer.CURRENT), question.offer());
+                stream.send(codec.encode(new ControlMessage.ReserveAnswer(
+                        question.id(),
+                        Reservation.Reply.otherRelease("n2 lacks features"),
+                        Optional.of(new ProtocolOffer(NodeRelease.CURRENT, List.of(), List.of())))));
+                assertFalse(reply.get().accepted());
+            }
+            assertFalse(requests.exchangesProgramsWith("n2"));
+
+            announce(port);
+            assertTrue(requests.exchangesProgramsWith("n2"));
+        }
     }
 }

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
@@ -58,7 +59,8 @@ final class Samples {
         all.put(
                 "MoveQuestion",
                 new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.PLAIN.withCpuMismatchAllowed()));
-        all.put("ReserveQuestion", new ControlMessage.ReserveQuestion(9, request(3)));
+        all.put("ReserveQuestion", new ControlMessage.ReserveQuestion(9, request(3), Optional.empty()));
+        all.put("ReserveQuestion with offer", new ControlMessage.ReserveQuestion(9, request(3), Optional.of(offer())));
         all.put("Explained", new ControlMessage.ExplainAnswer(10, Verdict.of(List.of(BLOCKER), 5, 6.5)));
         all.put(
                 "MailQuestion",
@@ -107,7 +109,8 @@ final class Samples {
         all.put("MoveEnded rolled back", new ControlMessage.MoveEnded(14, new MoveResult.RolledBack(BLOCKER)));
         all.put("MoveEnded lost", new ControlMessage.MoveEnded(15, new MoveResult.Lost(BLOCKER)));
         all.put("MoveEnded ended", new ControlMessage.MoveEnded(16, new MoveResult.Ended()));
-        all.put("Reserved", new ControlMessage.ReserveAnswer(17, reply()));
+        all.put("Reserved", new ControlMessage.ReserveAnswer(17, reply(), Optional.empty()));
+        all.put("Reserved with offer", new ControlMessage.ReserveAnswer(17, reply(), Optional.of(offer())));
         all.put("Failed", new ControlMessage.ErrorAnswer(18, "not-yours", "process n1:4711 belongs to user 0"));
         all.put(
                 "StandingQuestion",
@@ -155,6 +158,10 @@ final class Samples {
                 new Reservation.Cpu(List.of("avx2", "sse4_2"), List.of("fma"), true),
                 Optional.of(new MoveOrder.Motive("leaves a crowded node", 0.75, 1.5)),
                 "a");
+    }
+
+    private static ProtocolOffer offer() {
+        return new ProtocolOffer(new NodeRelease(1, 2, 3, 4), List.of("a", "b"), List.of("a"));
     }
 
     private static Reservation.Reply reply() {

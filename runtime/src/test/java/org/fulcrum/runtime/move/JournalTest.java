@@ -18,7 +18,7 @@ import org.fulcrum.runtime.wire.Wire;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that a runtime can read the journal of an earlier runtime, even from the previous release. */
+/** Checks that a runtime can read the journal of an earlier runtime, even from release 0.0. */
 class JournalTest {
     private static final int PID = 4711;
 
@@ -50,7 +50,7 @@ class JournalTest {
         return ImageCodec.journalImage(image);
     }
 
-    /** Encodes an entry. The fields have the order of version 2, which release 1b1cbce writes. */
+    /** Encodes an entry. The fields have the order of version 2, which release 0.0 writes. */
     private static byte[] encodeEntry(int version, byte[] image) {
         return Wire.writer()
                 .putU8(version)
@@ -75,7 +75,7 @@ class JournalTest {
     }
 
     @Test
-    void entryOfPreviousReleaseIsReadCompletely() throws IOException {
+    void entryOfRelease0_0IsReadCompletely() throws IOException {
         byte[] current = encodeImage();
         Journal.Entry previous = read(encodeEntry(2, Arrays.copyOf(current, current.length - VERSION_3_BYTES)));
         assertEquals(123, previous.startTicks());

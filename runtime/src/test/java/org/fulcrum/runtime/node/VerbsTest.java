@@ -10,6 +10,7 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,23 @@ class VerbsTest {
         assertTrue(node.get("memoryTotalBytes").getAsLong() > 0);
         assertTrue(node.get("cpuCount").getAsDouble() > 0);
         assertTrue(node.get("ageMillis").getAsLong() < 20_000);
+    }
+
+    @Test
+    void nodesVerbShowsTheReleaseOfEachNode() {
+        JsonArray nodes = JsonParser.parseString(
+                        cluster.verb("n1", "nodes", "--json").out())
+                .getAsJsonArray();
+        assertEquals(2, nodes.size());
+        nodes.forEach(element -> {
+            JsonObject node = element.getAsJsonObject();
+            assertEquals(NodeRelease.CURRENT.number(), node.get("release").getAsString());
+            assertEquals(
+                    NodeRelease.CURRENT.minProtocol(), node.get("minProtocol").getAsInt());
+            assertEquals(
+                    NodeRelease.CURRENT.maxProtocol(), node.get("maxProtocol").getAsInt());
+        });
+        assertFalse(cluster.verb("n1", "nodes").out().contains("mixed releases"));
     }
 
     @Test

@@ -139,4 +139,11 @@ class WireTest {
             }
         }
     }
+
+    @Test
+    void reattachedHostWithoutAVersionSpeaksTheProtocolOfRelease0_1() throws FrameException {
+        assertEquals(new Wire.Reattached(true, 2), Wire.reattached(new byte[] {1}));
+        Wire.Reattached later = new Wire.Reattached(false, 200);
+        assertEquals(later, Wire.reattached(Wire.reattached(later)));
+    }
 }

@@ -182,6 +182,7 @@ public final class MapModel {
                 NodeAvailability.OPEN,
                 loss.site(),
                 "",
+                Optional.empty(),
                 Freshness.SILENT_MILLIS);
     }
 

@@ -151,7 +151,7 @@ public final class NodeArchive implements AutoCloseable {
         if (!changed.isEmpty()) {
             changed.forEach(losses::merge);
             membership.clusterState().markChanged();
-            List<String> nodes = SiteView.of(membership).nodesWithArchive();
+            List<String> nodes = SiteView.of(membership).presentNodeNames();
             changed.forEach(loss -> send(nodes, List.of(), List.of(loss)));
         }
     }
@@ -275,7 +275,7 @@ public final class NodeArchive implements AutoCloseable {
     private void gossipLosses(SiteView site) {
         List<Loss> all = new ArrayList<>(losses.all().values());
         if (!all.isEmpty()) {
-            List<String> nodes = new ArrayList<>(site.nodesWithArchive());
+            List<String> nodes = new ArrayList<>(site.presentNodeNames());
             nodes.remove(membership.name());
             Collections.shuffle(nodes);
             Collections.shuffle(all);

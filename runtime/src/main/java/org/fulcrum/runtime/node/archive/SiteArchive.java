@@ -58,10 +58,10 @@ public final class SiteArchive implements Archive {
     public CompletableFuture<EventList> events(Instant since) {
         return async(site -> {
             boolean small = site.nodes().count() <= SiteView.SMALL_SITE;
-            List<String> asked = small ? site.nodesWithArchive() : recentArchivists(site);
+            List<String> asked = small ? site.presentNodeNames() : recentArchivists(site);
             Map<String, StoredEvent[]> answers =
                     askAll(asked, new Query(ArchiveRequests.Part.EVENTS, millis(since), ""), StoredEvent[].class);
-            Set<String> covered = Set.copyOf(small ? answers.keySet() : site.nodesWithArchive());
+            Set<String> covered = Set.copyOf(small ? answers.keySet() : site.presentNodeNames());
             return EventLog.merge(
                     answers.values().stream()
                             .flatMap(Arrays::stream)
@@ -140,7 +140,7 @@ public final class SiteArchive implements Archive {
 
     /** Returns the archivists, and the nodes that have replaced them or that they have replaced. */
     private static List<String> recentArchivists(SiteView site) {
-        return site.nodesWithArchive().stream().limit(2L * SiteView.ARCHIVISTS).toList();
+        return site.presentNodeNames().stream().limit(2L * SiteView.ARCHIVISTS).toList();
     }
 
     private static long millis(Instant time) {
@@ -203,8 +203,7 @@ public final class SiteArchive implements Archive {
     }
 
     private static OperatorException noNode() {
-        return new OperatorException(
-                "no-node", "no node with an archive can be reached; nodes of release 1b1cbce have none");
+        return new OperatorException("no-node", "no node with an archive can be reached");
     }
 
     private <T> CompletableFuture<T> async(Reading<T> reading) {

@@ -16,9 +16,8 @@ import org.fulcrum.runtime.node.membership.Membership;
  *
  * @param members nodes and observers, sorted by name
  * @param inView names of the members that are in the group's view
- * @param legacy names of the members that run release 1b1cbce
  */
-record SiteView(String self, List<MemberTable.Row<NodeReport>> members, Set<String> inView, Set<String> legacy) {
+record SiteView(String self, List<MemberTable.Row<NodeReport>> members, Set<String> inView) {
 
     /** Number of archivists: the nodes that store the history and copies of all events, and that notice deaths. */
     static final int ARCHIVISTS = 3;
@@ -40,10 +39,6 @@ record SiteView(String self, List<MemberTable.Row<NodeReport>> members, Set<Stri
                 members.stream()
                         .map(MemberTable.Row::name)
                         .filter(plane::isInView)
-                        .collect(Collectors.toSet()),
-                members.stream()
-                        .map(MemberTable.Row::name)
-                        .filter(plane::isLegacy)
                         .collect(Collectors.toSet()));
     }
 
@@ -59,22 +54,18 @@ record SiteView(String self, List<MemberTable.Row<NodeReport>> members, Set<Stri
         return nodes().filter(row -> inView.contains(row.name()));
     }
 
-    /** Returns the present nodes that have an archive, sorted by name. */
-    List<String> nodesWithArchive() {
-        return presentNodes()
-                .map(MemberTable.Row::name)
-                .filter(name -> !legacy.contains(name))
-                .toList();
+    /** Returns the names of the present nodes, sorted. */
+    List<String> presentNodeNames() {
+        return presentNodes().map(MemberTable.Row::name).toList();
     }
 
     List<String> archivists() {
-        return nodesWithArchive().stream().limit(ARCHIVISTS).toList();
+        return presentNodeNames().stream().limit(ARCHIVISTS).toList();
     }
 
-    /** Returns this node if it has an archive; else the first such node with recent news. */
+    /** Returns this node if it is a present node; else the first present node with recent news. */
     Optional<String> nearestArchive() {
         return presentNodes()
-                .filter(row -> !legacy.contains(row.name()))
                 .min(Comparator.comparingLong(
                         row -> row.name().equals(self) ? 0 : Math.max(RECENT_MILLIS, row.ageMillis())))
                 .map(MemberTable.Row::name);

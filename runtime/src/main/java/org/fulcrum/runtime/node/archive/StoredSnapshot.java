@@ -128,7 +128,8 @@ record StoredSnapshot(long timeMillis, List<StoredNode> nodes, List<Loss> losses
                         rows,
                         then,
                         Map.of(),
-                        report -> automation.getOrDefault(report.name(), "")),
+                        report -> automation.getOrDefault(report.name(), ""),
+                        member -> Optional.empty()),
                 losses,
                 view);
     }

@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
             "AGE     age of the report",
             "",
             "A dash means that the value is unknown or does not apply.",
+            "If the nodes run different releases, a line below the table lists them.",
             "",
             "Examples:",
             "  fulcrum nodes",

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.node.socket.ClusterReleases;
 
 /** Formats the nodes, processes and moves in a snapshot's JSON as tables for people. All methods are pure functions. */
 final class Tables {
@@ -53,6 +54,7 @@ final class Tables {
         List<String> lines = new ArrayList<>(table.lines());
         nodes.forEach(n -> availability(n.getAsJsonObject()).ifPresent(lines::add));
         nodes.forEach(n -> lacks(n.getAsJsonObject()).ifPresent(lines::add));
+        new ClusterReleases(nodes).describeMix().ifPresent(lines::add);
         return lines;
     }
 

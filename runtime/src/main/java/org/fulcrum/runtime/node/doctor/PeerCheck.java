@@ -66,7 +66,7 @@ record PeerCheck(NodeConfig config, Credentials credentials, UserComparison user
             return List.of(Level.WARNING.of(
                     "cluster",
                     node + " does not answer the checks: " + noAnswer.getMessage(),
-                    "upgrade " + node + " if it runs an older release; otherwise read its log"));
+                    "read the log of " + node));
         }
     }
 

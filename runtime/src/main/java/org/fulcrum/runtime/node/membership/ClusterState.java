@@ -10,9 +10,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.cluster.ControlMessage;
@@ -35,6 +37,7 @@ public final class ClusterState {
     private final String self;
     private final String site;
     private final Supplier<PolicySnapshot> policy;
+    private final Function<String, Optional<NodeRelease>> releases;
     private final Consumer<String> onMemberRemoved;
     private final MemberTable<NodeReport> members;
     private final ReportCache reportCache = new ReportCache();
@@ -50,9 +53,16 @@ public final class ClusterState {
      *
      * @param site name of the site that this member belongs to
      * @param policy returns the policy of the cluster, as this member knows it
+     * @param releases returns the release of a member, if that is known
      * @param onMemberRemoved receives the name of a member that has left or was silent for too long
      */
-    public ClusterState(String self, String site, Supplier<PolicySnapshot> policy, Consumer<String> onMemberRemoved) {
+    public ClusterState(
+            String self,
+            String site,
+            Supplier<PolicySnapshot> policy,
+            Function<String, Optional<NodeRelease>> releases,
+            Consumer<String> onMemberRemoved) {
+        this.releases = releases;
         this.policy = policy;
         this.self = self;
         this.site = site;
@@ -272,7 +282,8 @@ public final class ClusterState {
         synchronized (members) {
             siteOfMember = Map.copyOf(foreignSites);
         }
-        return SnapshotAssembly.of(Instant.now(), self, site, rows, policy.get(), siteOfMember, this::automationOf);
+        return SnapshotAssembly.of(
+                Instant.now(), self, site, rows, policy.get(), siteOfMember, this::automationOf, releases);
     }
 
     /** Returns the latest report of a home node about one of its processes. */

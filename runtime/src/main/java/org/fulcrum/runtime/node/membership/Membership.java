@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.cluster.AccessControl;
 import org.fulcrum.runtime.cluster.ControlMessage;
@@ -51,7 +52,9 @@ public final class Membership implements AutoCloseable {
         this.name = settings.name();
         this.incarnation = incarnation;
         CompletableFuture<ControlPlane> joined = new CompletableFuture<>();
-        this.clusterState = new ClusterState(name, settings.cluster(), policy::snapshot, member -> {
+        Function<String, Optional<NodeRelease>> releases =
+                member -> joined.isDone() ? joined.join().releaseOf(member) : Optional.empty();
+        this.clusterState = new ClusterState(name, settings.cluster(), policy::snapshot, releases, member -> {
             CompletableFuture<Void> unusedNext =
                     joined.thenAccept(p -> p.requests().endQuestions(member));
         });

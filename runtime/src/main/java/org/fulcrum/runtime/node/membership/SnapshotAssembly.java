@@ -16,6 +16,7 @@ import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.CpuSnapshot;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -58,11 +59,12 @@ public final class SnapshotAssembly {
             List<MemberTable.Row<NodeReport>> rows,
             PolicySnapshot policy,
             Map<String, String> foreignSites,
-            Function<NodeReport, String> automation) {
+            Function<NodeReport, String> automation,
+            Function<String, Optional<NodeRelease>> releases) {
         SnapshotAssembly assembly = new SnapshotAssembly(rows);
         CpuFeatures allFeatures = CpuBaseline.of(rows).union();
         List<NodeSnapshot> nodes = rows.stream()
-                .map(row -> node(self, allFeatures, row, automation.apply(row.report())))
+                .map(row -> node(self, allFeatures, row, automation.apply(row.report()), releases.apply(row.name())))
                 .toList();
         List<ProcessSnapshot> reported = rows.stream()
                 .flatMap(row -> row.report().homes().stream().map(home -> assembly.process(row.name(), home)))
@@ -78,7 +80,11 @@ public final class SnapshotAssembly {
     }
 
     private static NodeSnapshot node(
-            String self, CpuFeatures allFeatures, MemberTable.Row<NodeReport> row, String automation) {
+            String self,
+            CpuFeatures allFeatures,
+            MemberTable.Row<NodeReport> row,
+            String automation,
+            Optional<NodeRelease> release) {
         NodeReport report = row.report();
         NodeReading reading = report.reading();
         return new NodeSnapshot(
@@ -103,6 +109,7 @@ public final class SnapshotAssembly {
                 report.availability(),
                 report.site(),
                 automation,
+                release,
                 row.ageMillis());
     }
 

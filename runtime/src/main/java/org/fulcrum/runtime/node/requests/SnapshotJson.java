@@ -15,6 +15,7 @@ import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -83,6 +84,11 @@ final class SnapshotJson {
         json.add("standing", availability(n.availability()));
         json.addProperty("site", n.site());
         json.addProperty("automation", n.automation().isEmpty() ? null : n.automation());
+        json.addProperty("release", n.release().map(NodeRelease::number).orElse(null));
+        json.addProperty(
+                "minProtocol", n.release().map(NodeRelease::minProtocol).orElse(null));
+        json.addProperty(
+                "maxProtocol", n.release().map(NodeRelease::maxProtocol).orElse(null));
         json.addProperty("ageMillis", n.ageMillis());
         return json;
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The state of the local node, for commands that also work without a node.
  *
- * @param pid process id of the runtime; 0 if an older release does not report it
+ * @param pid process id of the runtime; 0 for a runtime of release 0.0, which does not report it
  * @param nodes the members that the node sees, including itself
  */
 public record NodeStatus(int pid, JsonArray nodes) {

@@ -81,7 +81,7 @@ class LossReviewTest {
                     .filter(row -> row.ageMillis() < 2000)
                     .map(MemberTable.Row::name)
                     .collect(Collectors.toSet());
-            SiteView site = new SiteView("n1", rows, inView, Set.of());
+            SiteView site = new SiteView("n1", rows, inView);
             review.update(site, watch.update(site, losses, now), losses, now)
                     .forEach(loss -> losses.put(loss.node(), loss));
         }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 /** Combines the figures of members, which arrive by gossip, with the lists that each member sends itself. */
 class ClusterStateTest {
     private final List<String> removedMembers = new ArrayList<>();
-    private final ClusterState clusterState = new ClusterState("n1", "a", Policies::defaultPolicy, removedMembers::add);
+    private final ClusterState clusterState =
+            new ClusterState("n1", "a", Policies::defaultPolicy, member -> Optional.empty(), removedMembers::add);
 
     private static NodeReport report(long incarnation, long sequence, double load) {
         HomeReport home = Reports.home("n2", 100).build();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.cluster.Reports;
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class ListFetcherTest {
     private static final int NODES = 100;
 
-    private final ClusterState clusterState = new ClusterState("n0", "a", Policies::defaultPolicy, removed -> {});
+    private final ClusterState clusterState =
+            new ClusterState("n0", "a", Policies::defaultPolicy, member -> Optional.empty(), removed -> {});
     private final List<Collection<String>> requests = new ArrayList<>();
 
     ListFetcherTest() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -36,7 +37,8 @@ class SnapshotAssemblyTest {
     }
 
     private static List<ProcessSnapshot> processes(List<MemberTable.Row<NodeReport>> rows) {
-        return SnapshotAssembly.of(Instant.EPOCH, "n1", "a", rows, POLICY, Map.of(), report -> "")
+        return SnapshotAssembly.of(
+                        Instant.EPOCH, "n1", "a", rows, POLICY, Map.of(), report -> "", member -> Optional.empty())
                 .processes();
     }
 

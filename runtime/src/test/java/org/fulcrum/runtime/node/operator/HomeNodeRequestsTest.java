@@ -51,7 +51,8 @@ class HomeNodeRequestsTest {
     private static final Caller OTHER_USER = new Caller("bob", Role.OWNER, "n1", 1001);
     private static final Caller ROOT = new Caller("root", Role.ADMIN, "n1", 0);
 
-    private final ClusterState clusterState = new ClusterState("n1", "a", Policies::defaultPolicy, removed -> {});
+    private final ClusterState clusterState =
+            new ClusterState("n1", "a", Policies::defaultPolicy, member -> Optional.empty(), removed -> {});
     private final ScriptedEngine engine = new ScriptedEngine("n1", OWNER.uid(), new AllWelcome());
     private final List<NodeAvailability.State> reportedStates = new ArrayList<>();
     private final HomeNodeRequests requests;

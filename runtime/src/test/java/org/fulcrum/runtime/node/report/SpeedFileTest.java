@@ -58,7 +58,7 @@ class SpeedFileTest {
     }
 
     @Test
-    void readsTheFileOfRelease1b1cbce() throws IOException {
+    void readsTheFileOfRelease0_0() throws IOException {
         Files.writeString(Files.createDirectories(directory.resolve("state")).resolve("speed.json"), """
                 {"speed":0.835645867208908,"processor":"6 106 Intel(R) Xeon(R) Processor @ 2.60GHz 6","version":1}
                 """);

@@ -1,13 +1,13 @@
 package org.fulcrum.lab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,38 +26,43 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Upgrades three real nodes of release 1b1cbce, one by one, while programs and an MPI job run. The check builds that
- * release from the history of the clone. So only {@code ./fulcrum test --upgrade} runs it.
+ * Upgrades three real nodes of release 0.1, one by one, while programs and an MPI job run. Security is on. The test
+ * builds that release from the history of the clone.
  */
+@SecondTier
 @Tag("lab")
+@Tag("runtime.cluster")
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class UpgradeCheck {
+class UpgradeTest {
+    private static final String OLD_RELEASE = "0.1";
+    private static final String OLD_VERSIONS = "0.1 (protocol 2)";
+    private static final String NEW_VERSIONS = NodeRelease.CURRENT.describe();
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
-    /** Programs that stay away from home under release 1b1cbce. */
+    /** Programs that stay away from home under the old release. */
     private static final List<String> PROGRAMS = List.of("xz", "gzip", "perl", "bc", "threads", "vectors");
 
     private final Path oldRelease;
     private final Lab lab;
 
-    UpgradeCheck() throws IOException {
-        String script = System.getProperty("fulcrum.test.repository") + "/packaging/lab/old-release.sh";
-        Process build = new ProcessBuilder(script, "1b1cbce", System.getProperty("java.home")).start();
-        oldRelease = Path.of(Lab.awaitResult(build, TIMEOUT).requireSuccess().strip());
+    UpgradeTest() throws IOException {
+        String commit = runScript("release-commit.sh", OLD_RELEASE);
+        oldRelease = Path.of(runScript("lab/old-release.sh", commit, System.getProperty("java.home")));
         lab = Lab.up("t-upgrade", NODES.size(), Map.of(), List.of("n1: stop.own=stay"));
     }
 
+    private static String runScript(String script, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(arguments));
+        command.addFirst(System.getProperty("fulcrum.test.repository") + "/packaging/" + script);
+        return Lab.awaitResult(new ProcessBuilder(command).start(), TIMEOUT)
+                .requireSuccess()
+                .strip();
+    }
+
     @BeforeEach
-    void startOldRelease() throws IOException {
-        for (String node : NODES) {
-            NodeRuntime runtime = stop(node);
-            // The old release executes programs in its run directory.
-            lab.exec(node, "mount", "-o", "remount,exec", "/run/fulcrum").requireSuccess();
-            Files.writeString(
-                    runtime.configFile(),
-                    Files.readString(runtime.configFile()).replaceAll("(run.accept|cluster.key|tls.sites)=.*", ""));
-        }
+    void startOldRelease() {
+        NODES.forEach(this::stop);
         lab.exec(
                         "n1",
                         "sh",
@@ -81,9 +89,8 @@ class UpgradeCheck {
         return runtime;
     }
 
-    private static void startNewRelease(NodeRuntime runtime) throws IOException {
-        Files.writeString(runtime.configFile(), "security=off\n", StandardOpenOption.APPEND);
-        runtime.start(NODES.toArray(String[]::new));
+    private void upgrade(String node) {
+        stop(node).start(NODES.toArray(String[]::new));
     }
 
     @Test
@@ -98,21 +105,7 @@ class UpgradeCheck {
         runs.keySet()
                 .forEach(run -> lab.fulcrum("n1", "migrate", String.valueOf(run.pid(TIMEOUT)), "n2")
                         .requireSuccess());
-        NodeRuntime runtime = stop("n1");
-
-        Files.writeString(
-                runtime.configFile(),
-                "cluster.key=" + runtime.configFile().resolveSibling("cluster.key") + "\n",
-                StandardOpenOption.APPEND);
-        assertFails(
-                "start this node with security=off",
-                lab.exec(
-                        "n1",
-                        "fulcrum",
-                        "node",
-                        "--config",
-                        runtime.configFile().toString()));
-        startNewRelease(runtime);
+        upgrade("n1");
 
         Waits.until(
                 "all are at home",
@@ -159,13 +152,14 @@ class UpgradeCheck {
         String second = Objects.requireNonNull(rankOf.get("n2"));
         lab.fulcrum("n1", "migrate", first, "n2").requireSuccess();
 
-        startNewRelease(stop("n1"));
+        upgrade("n1");
         mpi.until(
                 "the first rank is at home",
                 () -> job.ranks().stream()
                         .allMatch(r -> r.get("residency").getAsString().equals("AT_HOME")));
-        assertFails("n2 runs release 1b1cbce", lab.fulcrum("n1", "migrate", first, "n2"));
-        assertFails("n2 runs release 1b1cbce", lab.fulcrum("n2", "migrate", second, "n1"));
+        assertShowsMixedReleases();
+        assertRefused(lab.fulcrum("n1", "migrate", first, "n2"));
+        assertRefused(lab.fulcrum("n2", "migrate", second, "n1"));
         lab.fulcrum("n1", "migrate", second, "n3").requireSuccess();
         assertObeys("n2", "n1", second, 2);
         assertObeys("n1", "n2", first, 4);
@@ -174,22 +168,37 @@ class UpgradeCheck {
                 .requireSuccess()
                 .contains("verified=yes"));
 
-        startNewRelease(stop("n3"));
+        upgrade("n3");
         lab.fulcrum("n2", "migrate", first, "n3").requireSuccess();
-        startNewRelease(stop("n2"));
-        job.moveRandomly(1, 6);
+        upgrade("n2");
+        assertFalse(lab.fulcrum("n1", "nodes").requireSuccess().contains("mixed releases"));
+        job.moveRandomly(TestRun.seed(), 6);
         MpiLab.assertFinishesCorrectly(job, 3);
+    }
+
+    /** Only n1 has the new release. */
+    private void assertShowsMixedReleases() {
+        String mix = "mixed releases: " + OLD_VERSIONS + " on n2, n3; " + NEW_VERSIONS + " on n1";
+        String nodes = lab.fulcrum("n1", "nodes").requireSuccess();
+        assertTrue(nodes.contains(mix), nodes);
+        String config = new NodeRuntime(lab, "n1").configFile().toString();
+        String report = lab.exec("n1", "fulcrum", "doctor", "--config", config).requireSuccess();
+        assertTrue(report.contains(mix) && report.contains("n2 has the same key"), report);
     }
 
     /** Gives each kind of order on one node, for another node and one of its processes. */
     private void assertObeys(String node, String origin, String process, int aggressiveness) {
         lab.fulcrum(origin, "class", process, "urgent").requireSuccess();
-        assertFails("runs release 1b1cbce", lab.fulcrum(origin, "explain", process, origin));
+        assertRefused(lab.fulcrum(origin, "explain", process, origin));
         lab.fulcrum(origin, "drain", node, "--plan").requireSuccess();
-        assertTrue(lab.fulcrum(origin, "cordon", node, "--reason", "new disk")
+        assertTrue(lab.fulcrum(origin, "cordon", node, "--reason", "new disk of " + node)
                 .requireSuccess()
                 .contains("new disk"));
         lab.fulcrum(origin, "undrain", node).requireSuccess();
+        Waits.until(
+                "the events of the other node arrive",
+                Duration.ofMinutes(1),
+                () -> lab.fulcrum(origin, "events").requireSuccess().contains("new disk of " + node));
         lab.fulcrum(origin, "policy", "aggressiveness=" + aggressiveness).requireSuccess();
         Waits.until(
                 "the policy arrives",
@@ -201,9 +210,10 @@ class UpgradeCheck {
                         == aggressiveness);
     }
 
-    private static void assertFails(String reason, CommandResult result) {
+    private static void assertRefused(CommandResult result) {
         String text = result.text() + result.errors();
         assertEquals(1, result.status(), text);
-        assertTrue(text.contains(reason), text);
+        assertTrue(
+                text.contains("runs release " + OLD_VERSIONS) && text.contains("runs release " + NEW_VERSIONS), text);
     }
 }
