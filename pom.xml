@@ -81,10 +81,13 @@
         <left.out.window>window</left.out.window>
         <!-- Tests with @SecondTier run only with -Dfulcrum.test.all=true, or if -Dtest selects them. -->
         <left.out.tier>second-tier</left.out.tier>
+        <left.out.tags>${left.out.lab},${left.out.window},${left.out.tier}</left.out.tags>
         <!-- Number of JVMs that run test classes at the same time. Modules whose tests often wait and share nothing use
              more than one. -->
         <test.jvms>1</test.jvms>
         <window.jvms>1</window.jvms>
+        <!-- Modules whose tests compute little switch off the second compiler, which would cost more than it saves. -->
+        <surefire.jit.options />
         <!-- The threads of the default collector would compete with the processes under test. -->
         <surefire.jvm.options>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</surefire.jvm.options>
     </properties>
@@ -365,8 +368,8 @@
                     <version>3.6.1</version>
                     <configuration>
                         <forkCount>${test.jvms}</forkCount>
-                        <argLine>${surefire.jvm.options}</argLine>
-                        <excludedGroups>${left.out.lab},${left.out.window},${left.out.tier}</excludedGroups>
+                        <argLine>${surefire.jvm.options} ${surefire.jit.options}</argLine>
+                        <excludedGroups>${left.out.tags}</excludedGroups>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>
                             <fulcrum.test.launchJvm>${launch.jvm}</fulcrum.test.launchJvm>

@@ -12,6 +12,10 @@
     <name>Fulcrum packaging</name>
     <description>The lab, the benches, and what turns Fulcrum into packages.</description>
 
+    <properties>
+        <surefire.jit.options>-XX:TieredStopAtLevel=1</surefire.jit.options>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>com.google.code.gson</groupId>
@@ -67,7 +71,29 @@
                         <!-- Without the warm-up, the start of a node takes less than half of the processor time. -->
                         <FULCRUM_LAB_WARM_UP>no</FULCRUM_LAB_WARM_UP>
                     </environmentVariables>
+                    <systemPropertyVariables>
+                        <fulcrum.test.jvm>0${surefire.forkNumber}</fulcrum.test.jvm>
+                    </systemPropertyVariables>
                 </configuration>
+                <executions>
+                    <execution>
+                        <id>default-test</id>
+                        <configuration>
+                            <excludedGroups>${left.out.tags},tolerates-load</excludedGroups>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- Classes with @ToleratesLoad run two at a time, after all other classes. -->
+                        <id>two-at-a-time</id>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <excludedGroups>${left.out.tags},!tolerates-load</excludedGroups>
+                            <forkCount>2</forkCount>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>

@@ -1,7 +1,5 @@
 package org.fulcrum.bench;
 
-import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.bench.Measurement.Goal;
@@ -14,14 +12,13 @@ final class CommandBench {
     private static final List<String> COMMANDS =
             List.of("--version", "--help", "nodes", "nodes --json", "ps", "top --once", "policy");
     private static final String PLAIN_JVM = "/usr/lib/fulcrum/java/bin/java -jar /usr/lib/fulcrum/fulcrum-runtime.jar ";
-    private static final Duration TIMEOUT = Duration.ofMinutes(15);
     private static final int GOAL_MILLIS = 300;
     private static final int ROUNDS = 11;
 
     private CommandBench() {}
 
     /** Builds the packages, installs a node in a lab of its own, and measures each command. */
-    static List<Measurement> measure() throws IOException {
+    static List<Measurement> measure() {
         runScript("lab/debian-root.sh");
         try (Lab lab = Lab.upWithArguments("bench-commands", "--debian", "--nodes", "1")) {
             runScript(
@@ -58,9 +55,9 @@ final class CommandBench {
         return lab.exec("n1", "bash", "-ec", script).requireSuccess();
     }
 
-    private static void runScript(String script, String... arguments) throws IOException {
+    private static void runScript(String script, String... arguments) {
         List<String> words = new ArrayList<>(List.of(arguments));
         words.addFirst(Checkout.product() + "/packaging/" + script);
-        Lab.awaitResult(new ProcessBuilder(words).start(), TIMEOUT).requireSuccess();
+        Checkout.run(words.toArray(String[]::new));
     }
 }

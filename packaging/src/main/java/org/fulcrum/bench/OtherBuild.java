@@ -2,11 +2,8 @@ package org.fulcrum.bench;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.fulcrum.lab.Checkout;
-import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
 
 /**
@@ -16,13 +13,11 @@ import org.fulcrum.lab.Lab.CommandResult;
  * @param commit full hash of the commit
  */
 record OtherBuild(String revision, String commit) {
-    private static final Duration TIMEOUT = Duration.ofMinutes(30);
-
     /** Finds the commit of a release number or a git revision. Returns empty if this clone has no such commit. */
-    static Optional<OtherBuild> find(String revision) throws IOException {
-        CommandResult release = run(List.of("packaging/release-commit.sh", revision));
+    static Optional<OtherBuild> find(String revision) {
+        CommandResult release = Checkout.tryRun("packaging/release-commit.sh", revision);
         String name = release.status() == 0 ? release.text().strip() : revision;
-        CommandResult found = run(List.of("git", "rev-parse", "--verify", "--end-of-options", name + "^{commit}"));
+        CommandResult found = Checkout.tryRun("git", "rev-parse", "--verify", "--end-of-options", name + "^{commit}");
         return found.status() == 0
                 ? Optional.of(new OtherBuild(revision, found.text().strip()))
                 : Optional.empty();
@@ -35,7 +30,7 @@ record OtherBuild(String revision, String commit) {
      */
     Path build(String module) throws IOException {
         CommandResult built =
-                run(List.of("packaging/lab/old-release.sh", commit, System.getProperty("java.home"), module));
+                Checkout.tryRun("packaging/lab/old-release.sh", commit, System.getProperty("java.home"), module);
         if (built.status() != 0) {
             throw new IOException("cannot build " + describe() + ": " + built.errors());
         }
@@ -45,10 +40,5 @@ record OtherBuild(String revision, String commit) {
     /** Returns the revision and its commit as text for people. */
     String describe() {
         return revision + " (commit " + commit.substring(0, 12) + ")";
-    }
-
-    private static CommandResult run(List<String> command) throws IOException {
-        return Lab.awaitResult(
-                new ProcessBuilder(command).directory(Checkout.own().toFile()).start(), TIMEOUT);
     }
 }

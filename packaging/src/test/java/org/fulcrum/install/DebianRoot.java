@@ -1,6 +1,7 @@
 package org.fulcrum.install;
 
 import java.nio.file.Path;
+import org.fulcrum.lab.Checkout;
 
 /** The files of a small Debian server with systemd, sshd and the dependencies of {@code fulcrum-node}. */
 final class DebianRoot {

@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.List;
 import javax.imageio.ImageIO;
+import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.runtime.api.Release;
 import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Uses each part of the packages on clean Debian systems. */
+@ToleratesLoad
 @SecondTier
 @Tag("lab")
 @Tag("packaging.package")

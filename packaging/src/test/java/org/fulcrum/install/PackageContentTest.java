@@ -13,11 +13,14 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.fulcrum.lab.Checkout;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Examines the packages without installing them. */
+@ToleratesLoad
 @Tag("lab")
 @Tag("packaging.package")
 class PackageContentTest {
@@ -26,7 +29,7 @@ class PackageContentTest {
     /** The checkout alone could be a short path such as {@code /fulcrum}, which is a part of many other paths. */
     private static final List<String> CHECKOUT_PATHS = Stream.of(
                     "native-btl", "runtime/target", "app/target", "packaging", "target")
-            .map(directory -> Checkout.DIRECTORY.resolve(directory).toString())
+            .map(directory -> Checkout.own().resolve(directory).toString())
             .toList();
 
     @Test
@@ -79,7 +82,7 @@ class PackageContentTest {
 
     @Test
     void eachLibraryHasALicence() throws IOException {
-        List<String> listed = List.of(Files.readString(Checkout.DIRECTORY.resolve("packaging/package/third-party.txt"))
+        List<String> listed = List.of(Files.readString(Checkout.own().resolve("packaging/package/third-party.txt"))
                 .split("\\s+"));
         List<String> own = List.of("native", "postal", "runtime", "views");
         List<String> missing = Checkout.run("ls", "app/target/lib")

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.fulcrum.lab.Checkout;
 import org.jspecify.annotations.Nullable;
 
 /** The packages of the current build. They are created once per JVM. Thread-safe. */
@@ -39,13 +40,13 @@ final class Packages {
     private static synchronized Path directory() {
         if (directory == null) {
             String given = System.getProperty(PROPERTY);
-            directory = Checkout.DIRECTORY.resolve(given == null ? build() : given);
+            directory = Checkout.own().resolve(given == null ? build() : given);
         }
         return directory;
     }
 
     private static String build() {
-        String output = "packaging/target/packages";
+        String output = "packaging/target/packages-" + System.getProperty("fulcrum.test.jvm", "1");
         Checkout.run("packaging/package/build.sh", System.getProperty("java.home"), output);
         return output;
     }

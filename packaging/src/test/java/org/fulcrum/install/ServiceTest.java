@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Runs the installed service under the kernel, cgroup v2 and systemd of a stock Debian. The other node is n1 of a lab.
  */
+@ToleratesLoad
 @SecondTier
 @Tag("lab")
 @Tag("runtime.node.service")

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.Waits;
@@ -23,7 +24,7 @@ final class VirtualMachine {
         this.lab = lab;
         Path state = lab.stateDirectory();
         address = "10.77." + Files.readString(state.resolve("subnet")).strip() + ".200";
-        String script = Checkout.DIRECTORY.resolve("packaging/lab/vm.sh").toString();
+        String script = Checkout.own().resolve("packaging/lab/vm.sh").toString();
         Checkout.run(script, "prepare");
         DebianRoot.path();
         Path log = state.resolve("vm.log");

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests automatic moves of busy programs. Each node can use only a part of a processor. */
+@SecondTier
 @Tag("lab")
 @Tag("runtime.scheduling")
 @Tag("runtime.core.balance")
@@ -115,7 +116,6 @@ class BalanceTest {
         assertTrue(moved.get("why").getAsString().startsWith("leaves a crowded node: pace "), moved::toString);
     }
 
-    @SecondTier
     @Test
     void manualAutomationMovesProgramsOnlyOnRequest() {
         lab.fulcrum("n3", "policy", "automation=manual", "aggressiveness=4").requireSuccess();

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * Starts jobs with {@code fulcrum run --home best}. The nodes n1 and n3 are cordoned, so n2 is the best node whatever
  * the load is. The node n3 has {@code run.home=best}, and the default of {@code run.accept}.
  */
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.job")
 @Tag("native-btl.job")
@@ -239,6 +242,7 @@ class BestHomeTest {
         }
     }
 
+    @SecondTier
     @Test
     void jobSurvivesBothRuntimesIsListedAndMoves() throws IOException, InterruptedException {
         Process job =

@@ -1,5 +1,6 @@
 package org.fulcrum.lab;
 
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -88,6 +89,7 @@ class ChangedSettingsTest {
     }
 
     /** The last move fails if the program has come home earlier. */
+    @SecondTier
     @Test
     void ownChangesDoNotBringProgramHome() throws Exception {
         SelfMovingScript.run(lab, HELPERS + """

@@ -30,7 +30,7 @@ class DemoTest {
      */
     @Test
     void closingTheTerminalEndsTheDemoAndItsLab() throws IOException {
-        Path repository = Path.of(System.getProperty("fulcrum.test.repository", ".."));
+        Path repository = Checkout.own();
         String demo =
                 repository.resolve("packaging/demo/demo.sh").toAbsolutePath().toString();
         ProcessBuilder builder = new ProcessBuilder("script", "--quiet", "--command", demo, "/dev/null");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Searches the network for a marker in the memory of a program. The nodes n1 to n3 form one site, and n4 forms another.
  * The node n3 has {@code stream.protection=all}.
  */
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.wire")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

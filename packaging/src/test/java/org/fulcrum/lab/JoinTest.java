@@ -9,12 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Tests {@code fulcrum join} on machines without systemd. The tests of the packages cover the service. */
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.node.join")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -41,6 +44,7 @@ class JoinTest {
         return runtime;
     }
 
+    @SecondTier
     @Test
     void clusterWithOneSeedSurvivesRestartsWithoutThatSeed() throws IOException {
         lab.exec("n1", "sh", "-ec", "echo 127.0.1.1 n1 >/tmp/hosts; mount --bind /tmp/hosts /etc/hosts")

@@ -13,18 +13,21 @@ import java.util.Map;
 import org.fulcrum.runtime.linux.KernelFiles;
 import org.fulcrum.runtime.linux.ProcStat;
 import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.TestRun;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests nodes that pretend to have older kernels. Nodes n1 and n2 act like Linux 6.1, and n2 also has another vdso.
  * Node n3 acts like Linux 5.14. To move programs to a real other kernel, use {@code ./fulcrum lab chaos --vm}.
  */
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.platform")
 @Tag("runtime.linux")
@@ -47,9 +50,9 @@ class KernelsTest {
 
     @BeforeAll
     void compile() throws IOException {
-        Programs.compile(home, "reserve");
-        Programs.compile(home, "owners");
-        Programs.compile(home, "threads");
+        for (String name : programs()) {
+            Programs.compile(home, name);
+        }
     }
 
     @AfterAll
@@ -57,8 +60,12 @@ class KernelsTest {
         lab.close();
     }
 
+    static List<String> programs() {
+        return TestRun.quickOrFull(List.of("reserve"), List.of("reserve", "owners", "threads"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"reserve", "owners", "threads"})
+    @MethodSource("programs")
     void programsMoveBetweenDifferentKernels(String name) {
         String script = "$UNTIL | $START ../" + name;
         ProgramRun.Outcome expected =

@@ -5,7 +5,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 /**
  * Lends labs to tests that run at the same time, so that each test has its own lab. If a test fails, its lab is not
@@ -14,7 +13,6 @@ import java.util.function.Consumer;
 public final class LabPool implements AutoCloseable {
     private final String name;
     private final int nodes;
-    private final Consumer<Lab> preparation;
     private final Semaphore freeSlots;
     private final AtomicInteger startedLabs = new AtomicInteger();
     private final Deque<Lab> idle = new ArrayDeque<>();
@@ -28,12 +26,11 @@ public final class LabPool implements AutoCloseable {
 
     /**
      * Creates a pool of at most {@code maxLabs} labs, each with this number of nodes. Labs are started when they are
-     * needed. {@code preparation} is applied to each new lab.
+     * needed.
      */
-    public LabPool(String name, int maxLabs, int nodes, Consumer<Lab> preparation) {
+    public LabPool(String name, int maxLabs, int nodes) {
         this.name = name;
         this.nodes = nodes;
-        this.preparation = preparation;
         freeSlots = new Semaphore(maxLabs, true);
     }
 
@@ -94,14 +91,7 @@ public final class LabPool implements AutoCloseable {
     }
 
     private Lab start() {
-        Lab lab = Lab.up(name + "-" + startedLabs.incrementAndGet(), nodes);
-        try {
-            preparation.accept(lab);
-            return lab;
-        } catch (RuntimeException e) {
-            lab.close();
-            throw e;
-        }
+        return Lab.up(name + "-" + startedLabs.incrementAndGet(), nodes);
     }
 
     @Override

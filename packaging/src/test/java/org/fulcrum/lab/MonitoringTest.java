@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,13 +23,13 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lets Debian's Prometheus watch real nodes, with the rules and the dashboard that the packages ship. */
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.node.metrics")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MonitoringTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Path PACKAGING = Path.of(System.getProperty("fulcrum.test.repository", ".."), "packaging")
-            .toAbsolutePath();
+    private static final Path PACKAGING = Checkout.own().resolve("packaging");
     private static final String PROMTOOL = "/tmp/usr/bin/promtool";
 
     /** The port for the metrics of n3 is in use. */
@@ -104,6 +106,7 @@ class MonitoringTest {
         return run;
     }
 
+    @SecondTier
     @Test
     void movesAndLossesReachDashboardAndAlerts() throws IOException {
         Files.createDirectories(home.file(Programs.DIRECTORY));

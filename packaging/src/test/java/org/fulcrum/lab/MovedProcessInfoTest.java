@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.move.FaultPoint;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -44,6 +45,7 @@ class MovedProcessInfoTest {
     }
 
     /** The program uses 3 of its 4 s on n2. It then comes home twice, and reaches its limit on the last node. */
+    @SecondTier
     @ParameterizedTest
     @CsvSource({"n3, -pie", "n1, -pie", "n1, -static", "n1, -pie " + MUSL, "n1, -static " + MUSL})
     void processorTimeIncludesTheTimeOnAllNodes(String lastNode, String linking) throws IOException {
@@ -65,6 +67,7 @@ class MovedProcessInfoTest {
     }
 
     /** If the timeout started again with the last move, the wait would take more than 7 s. */
+    @SecondTier
     @Test
     void socketTimeoutIsNotRestartedByMoves() throws Exception {
         Programs.compile(home, "receives");
@@ -81,6 +84,7 @@ class MovedProcessInfoTest {
         assertTrue(output.endsWith(": right\nright\n"), output);
     }
 
+    @SecondTier
     @Test
     void openFilesOfProcSelfStayCorrectAfterMoves() throws Exception {
         Programs.compile(home, "figures");
@@ -142,6 +146,7 @@ class MovedProcessInfoTest {
     }
 
     /** The clocks of a body start from values that the home node has read before the move was delayed. */
+    @SecondTier
     @Test
     void clocksDoNotGoBackIfTheHostGetsThemLate() throws Exception {
         Programs.compile(home, "clocks");
@@ -241,6 +246,7 @@ class MovedProcessInfoTest {
     }
 
     /** Covers timers that count processor time, locked memory and affinity. */
+    @SecondTier
     @Test
     void settingsStayOnAndOffWhereverTheyWereChanged() throws Exception {
         Process program = lab.startCommand("n1", "fulcrum", "run", "--", Programs.compile(home, "settings"));

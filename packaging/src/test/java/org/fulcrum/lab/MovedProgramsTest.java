@@ -4,15 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,32 +25,26 @@ import org.junit.jupiter.params.provider.MethodSource;
  * between random nodes under {@code --all}. Both runs must have the same output, the same exit status and the same
  * created files. A program that uses large files is moved once before, so that the nodes have already read these files.
  */
+@ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.core.tracee")
 @Tag("runtime.abi")
 @Tag("lab.programs")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MovedProgramsTest {
-    private static final int LABS = 2;
+    private static final int PROGRAMS_AT_A_TIME = 3;
     private static final int MOVES = TestRun.quickOrFull(3, 20);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final long TAR_BYTES = 40_000_000;
-    private static final long WORD_BYTES = 5_000_000;
+    private static final long TAR_BYTES = TestRun.quickOrFull(4_000_000, 40_000_000);
+    private static final long WORD_BYTES = TestRun.quickOrFull(1_000_000, 5_000_000);
 
-    private final LabPool labs = new LabPool("t-moves", LABS, 3, MovedProgramsTest::installInputs);
+    private final Semaphore freeSlots = new Semaphore(PROGRAMS_AT_A_TIME, true);
     private final long seed = TestRun.seed();
+    private final Lab lab;
 
-    private static void installInputs(Lab lab) {
-        try {
-            Programs.installInputs(LabNode.of(lab, "n1"), TAR_BYTES, WORD_BYTES);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    @AfterAll
-    void down() {
-        labs.close();
+    MovedProgramsTest(Lab lab) throws IOException {
+        this.lab = lab;
+        Programs.installInputs(LabNode.of(lab, "n1"), TAR_BYTES, WORD_BYTES);
     }
 
     static Stream<String> programs() {
@@ -59,14 +54,16 @@ class MovedProgramsTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("programs")
-    void resultIsTheSameWithAndWithoutMoves(String name) throws Exception {
-        labs.run(lab -> {
-            resultIsTheSameWithAndWithoutMoves(lab, name);
-            assertNoBodiesLeft(lab);
-        });
+    void resultIsTheSameWithAndWithoutMoves(String name) throws InterruptedException {
+        freeSlots.acquire();
+        try {
+            compareRuns(name);
+        } finally {
+            freeSlots.release();
+        }
     }
 
-    private void resultIsTheSameWithAndWithoutMoves(Lab lab, String name) {
+    private void compareRuns(String name) {
         LabNode home = LabNode.of(lab, "n1");
         String script = Programs.byName(name).script();
         ProgramRun.Start start = Programs.byName(name).start();
@@ -105,7 +102,8 @@ class MovedProgramsTest {
         return Duration.ofMillis(Math.max(20, unmovedRun.toMillis() / (3L * MOVES)));
     }
 
-    private static void assertNoBodiesLeft(Lab lab) {
+    @AfterAll
+    void assertNoBodiesLeft() {
         String awaitNoBodies =
                 "for _ in $(seq 600); do pgrep fulcrum-vessel >/dev/null || exit 0; sleep 0.05; done; ps -ef";
         for (int node : IntStream.rangeClosed(1, 3).toArray()) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MpiTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
-    private static final int MOVES = 20;
+    private static final int MOVES = TestRun.quickOrFull(4, 20);
     private static final long SEED = TestRun.seed();
     private static final String MANY_REPETITIONS = "100000";
 

@@ -137,6 +137,22 @@ class PlacementTest {
         assertTrue(moved.get("why").getAsString().startsWith("is placed when it starts: "), moved::toString);
     }
 
+    /** {@link BalanceTest} has the variants. */
+    @Test
+    void fullAutomationMovesProgramsAwayFromACrowdedNode() {
+        startPrograms(3, "");
+        until("three programs run at home", () -> programsPerNode().equals(Map.of("n1", 3)));
+        setAutomation("full");
+        until(
+                "a program has left n1 because n1 is crowded",
+                () -> lab.json("n1", "decisions")
+                        .getAsJsonObject()
+                        .get("moved")
+                        .toString()
+                        .contains("leaves a crowded node: pace "));
+        until("n1 lists the program on its new node", () -> programsPerNode().size() > 1);
+    }
+
     /**
      * Each node gets one of the computing programs. One of them is started by a shell. Programs that hardly compute
      * stay at home.

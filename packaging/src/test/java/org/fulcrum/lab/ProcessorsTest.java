@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests programs on nodes with different processors. Node n2 pretends to lack AVX2 and BMI2. The processor of this
  * machine must have both.
  */
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.platform")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -15,8 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests messages of the script {@code ./fulcrum} that need no running node. */
 class ScriptTest {
-    private static final Path REPOSITORY =
-            Path.of(System.getProperty("fulcrum.test.repository", "..")).toAbsolutePath();
+    private static final Path REPOSITORY = Checkout.own();
 
     /** Result of the script. {@code text} contains standard output and standard error. */
     record ScriptResult(int status, String text) {}

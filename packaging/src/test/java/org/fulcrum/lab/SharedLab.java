@@ -1,7 +1,9 @@
 package org.fulcrum.lab;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -29,6 +31,8 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
      */
     private static final Set<String> OWN_PROCESSES = Set.of("java", "lab-rsh", "sleep");
 
+    private static final Duration TIDY_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Namespace NAMESPACE = Namespace.create(SharedLab.class);
     private static final String LENT = "lent";
     private static final String FAILED = "failed";
@@ -36,7 +40,7 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
     /** Contains the shared lab of this JVM. JUnit closes this object at the end of all tests. */
     private record PoolHolder(LabPool pool) implements AutoCloseable {
         PoolHolder() {
-            this(new LabPool("t-shared", 1, NODES.size(), lab -> {}));
+            this(new LabPool("t-shared", 1, NODES.size()));
         }
 
         @Override
@@ -63,12 +67,25 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         LabPool pool = pool(context);
         Lab lab = pool.borrow();
-        while (!isTidy(lab)) {
+        while (!becomesTidy(lab)) {
             pool.giveBack(lab, false);
             lab = pool.borrow();
         }
         store(context).put(LENT, lab);
         return lab;
+    }
+
+    /** Waits until the lab is tidy, at most 3 s. Nodes list a program for a moment after its end. */
+    private static boolean becomesTidy(Lab lab) {
+        long deadline = System.nanoTime() + TIDY_TIMEOUT.toNanos();
+        while (!isTidy(lab)) {
+            if (System.nanoTime() - deadline > 0) {
+                System.out.println("starting a new shared lab, because the previous class has left traces");
+                return false;
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+        return true;
     }
 
     /**

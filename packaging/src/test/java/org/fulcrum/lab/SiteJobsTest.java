@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Timeout;
  * Tests Open MPI jobs whose ranks run at different sites. Site a has the nodes n1 and n2, site b has n3, and site c has
  * n4.
  */
+@SecondTier
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.mailbox")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SshTest {
-    private static final int MOVES = 20;
+    private static final int MOVES = TestRun.quickOrFull(4, 20);
     private static final long SEED = TestRun.seed();
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 

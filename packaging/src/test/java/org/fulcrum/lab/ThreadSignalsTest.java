@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.time.Duration;
 import org.fulcrum.runtime.move.FaultPoint;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -46,6 +47,7 @@ class ThreadSignalsTest {
     }
 
     /** One signal of the timer is pending in the body, and a second one at home. */
+    @SecondTier
     @Test
     void homecomingWithThreadsLosesNoExpirationOfATimer() throws IOException, InterruptedException {
         String script = """

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Follows docs/without-root.md on two machines on which nodes of root are running, too. */
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.platform")
 @Tag("runtime.linux")
@@ -129,6 +132,7 @@ class WithoutRootTest {
         }
     }
 
+    @SecondTier
     @Test
     void doctorListsWhatIsMissing() {
         String report = run("n2", "fulcrum doctor");
@@ -141,6 +145,7 @@ class WithoutRootTest {
         }
     }
 
+    @SecondTier
     @Test
     void runDirectoryOfAnotherUserIsNotUsed() {
         run("n2", "mkdir -m 777 /tmp/fulcrum-41001; touch /tmp/fulcrum-41001/fulcrum.sock");

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.fulcrum.lab.Checkout;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * all lab test classes in the real repository name existing packages.
  */
 class NearTestsTest {
-    private static final Path REPOSITORY =
-            Path.of(System.getProperty("fulcrum.test.repository", "..")).toAbsolutePath();
+    private static final Path REPOSITORY = Checkout.own();
 
     @TempDir
     private Path repository;

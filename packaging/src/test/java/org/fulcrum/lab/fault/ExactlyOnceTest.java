@@ -23,6 +23,7 @@ import org.fulcrum.lab.ProgramRun;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -186,6 +187,7 @@ class ExactlyOnceTest {
      * of about 20 runs, the runtime itself is reading a pipe at that moment. The program is then lost by design
      * (docs/system-calls.md, "Exactly-once execution"), and such a run says nothing about long transfers.
      */
+    @SecondTier
     @Test
     void longTransfersAreCompletedWhenHomeRuntimeIsKilled() throws IOException {
         Programs.compile(home, "lasting");

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import org.fulcrum.lab.Checkout;
 
 /** Reads the table of faults and outcomes in docs/protocols.md. */
 final class FaultTable {
@@ -49,8 +49,7 @@ final class FaultTable {
 
     /** Returns all cells that are not empty. */
     static List<Cell> cells() throws IOException {
-        Path document = Path.of(Objects.requireNonNull(System.getProperty("fulcrum.test.repository")))
-                .resolve("docs/protocols.md");
+        Path document = Checkout.own().resolve("docs/protocols.md");
         List<String> lines = Files.readAllLines(document);
         int headingIndex = lines.indexOf(lines.stream()
                 .filter(l -> l.startsWith(HEADING_START))

@@ -14,6 +14,7 @@ import org.fulcrum.lab.LabPool;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.fault.FaultTable.Fault;
 import org.fulcrum.runtime.move.FaultPoint;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +59,7 @@ class FaultTableTest {
             Map.entry("RETURN_RECEIVED", "source killed"),
             Map.entry("RETURN_COMMITTED", "home killed"));
 
-    private final LabPool labs = new LabPool("t-table", LABS, 3, lab -> {});
+    private final LabPool labs = new LabPool("t-table", LABS, 3);
 
     @AfterAll
     void down() {
@@ -155,6 +156,7 @@ class FaultTableTest {
 
     /** While the home node has no runtime, nobody forwards the signal to the host. The signal must not be lost. */
     @Execution(ExecutionMode.CONCURRENT)
+    @SecondTier
     @Test
     void signalArrivesAfterHomeRuntimeIsRestarted() throws Exception {
         labs.run(lab -> {
@@ -191,6 +193,7 @@ class FaultTableTest {
      * exactly once.
      */
     @Execution(ExecutionMode.CONCURRENT)
+    @SecondTier
     @Test
     void queuedSignalsArriveOnceWhenHomeRuntimeIsKilled() throws Exception {
         labs.run(lab -> {

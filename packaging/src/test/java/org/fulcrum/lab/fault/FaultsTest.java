@@ -13,6 +13,7 @@ import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests invalid requests, and failures of nodes and connections. Node n2 stays intact. Nodes n3, n4 and n5 each fail in
  * one test.
  */
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.wire")
 @Timeout(120)
@@ -199,6 +201,7 @@ class FaultsTest {
     }
 
     /** The control group of the runtime limits the memory of the node. */
+    @SecondTier
     @Test
     void moveToNodeWithoutFreeMemoryIsRefused() throws IOException {
         try (MemoryGroup group = new MemoryGroup("fulcrum-t-fault", 600L << 20);
@@ -219,6 +222,7 @@ class FaultsTest {
                 .pid();
     }
 
+    @SecondTier
     @Test
     void programStaysHomeWhenBodyIsKilledDuringTransfer() throws IOException {
         try (Counter counter = Counter.withMemory(lab, LARGE_BYTES)) {
@@ -293,6 +297,7 @@ class FaultsTest {
     }
 
     /** Sends random bytes, and the header of a frame of 2 GiB. */
+    @SecondTier
     @Test
     void nodeKeepsWorkingAfterInvalidDataAtEveryPort() throws IOException {
         long kilobytesBefore = residentKilobytes();

@@ -16,6 +16,7 @@ import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.move.FaultPoint;
 import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stops, restarts and reloads runtimes while programs are away. */
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.move")
 @Tag("runtime.node")

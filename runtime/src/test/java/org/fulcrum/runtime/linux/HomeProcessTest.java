@@ -38,9 +38,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Freezes real processes. Checks that they continue after a cancelled move or after the death of their tracer. */
 class HomeProcessTest {
     private static final int FREEZES = 300;
-    private static final int SPAWN_FREEZES = 2_000;
+    private static final int SPAWN_FREEZES = TestRun.quickOrFull(400, 2_000);
     private static final long SEED = TestRun.seed();
-    private static final int KILLS = Integer.getInteger("fulcrum.test.kills", 8);
+    private static final int KILLS = Integer.getInteger("fulcrum.test.kills", TestRun.quickOrFull(2, 8));
     private static final int MAX_KILLS = 20 * KILLS;
     private static final int CANCELLED_MOVES = 20;
     private static final int MOVE_INTERVAL_MILLIS = 30;

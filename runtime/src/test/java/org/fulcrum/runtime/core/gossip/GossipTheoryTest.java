@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.core.gossip.MemberTable.Event;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.Test;
  */
 class GossipTheoryTest {
     private static final Path DOCUMENT = Path.of("../docs/gossip.md");
-    private static final int[] SIZES = {64, 256, 1024, 4096, 10_000};
+    private static final List<Integer> SIZES =
+            TestRun.quickOrFull(List.of(64, 256, 1024), List.of(64, 256, 1024, 4096, 10_000));
     private static final int[] MAX_AGES = {1, 2, 4, 6, 8, 10, 12};
     private static final long TICKS_PER_PERIOD = 1_000_000;
     private static final long SEED = 20_260_101;
