@@ -1,5 +1,6 @@
 package org.fulcrum.lab;
 
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Tests what a program that is away reads about itself in /proc. A final move to n1 fails if the program has come home
  * earlier.
  */
+@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.guest")
@@ -49,6 +51,27 @@ class OwnProcFilesTest {
                     assert status(directory, "State") == "R (running)", directory
                 while stat(sleeper, 3) != "S" or status(sleeper, "State") != "S (sleeping)":
                     time.sleep(0.01)
+                move("n1")
+                """);
+    }
+
+    @Test
+    void fileThatIsReadInPartsShowsOneMoment() throws Exception {
+        SelfMovingScript.run(lab, HELPERS + """
+                PR_SET_NAME = 15
+                def check():
+                    libc.prctl(PR_SET_NAME, b"old")
+                    file = os.open("/proc/self/status", os.O_RDONLY)
+                    text = os.read(file, 6)
+                    libc.prctl(PR_SET_NAME, b"a longer name")
+                    text += os.read(file, 65536)
+                    assert text.startswith(b"Name:\\told\\n"), text
+                    start_thread()
+                    assert os.read(file, 65536) == b""
+                    assert b"a longer name" in os.pread(file, 65536, 0)
+                check()
+                move("n2")
+                check()
                 move("n1")
                 """);
     }
