@@ -442,10 +442,12 @@ unseen_by() { # NODE
 }
 
 seen_by() { # NODE
+  local socket
   if is_machine "$1"; then
     timeout 20 "$0" --name "$lab" exec "$1" -- "$state/$1/members.py" /run/fulcrum/fulcrum.sock
   else
-    timeout 10 "$here/members.py" "/proc/$(init_of "$1")/root/run/fulcrum/fulcrum.sock"
+    socket=/proc/$(init_of "$1")/root/run/fulcrum/fulcrum.sock
+    [ ! -S "$socket" ] || timeout 10 "$here/members.py" "$socket"
   fi
 }
 
@@ -480,7 +482,7 @@ await_joined() {
         shown=$((SECONDS - started))
         say "waiting until $node has data from $unseen … $shown s"
       fi
-      sleep 0.1
+      sleep 0.25 # each check takes processor time from the starting runtimes
     done
   done
 }

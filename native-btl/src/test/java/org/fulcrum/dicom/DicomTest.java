@@ -26,9 +26,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DicomTest {
     private static final long MAX_IDLE_MICROS = 100_000;
-    private static final int FLOOD_MESSAGES = 15_000; // from each process to each other process
-    private static final int ANSWERED_MESSAGES = 10_000;
-    private static final int LONG_MESSAGES = 1_000;
+    private static final int FLOOD_MESSAGES =
+            TestRun.quickOrFull(5_000, 15_000); // from each process to each other process
+    private static final int ANSWERED_MESSAGES = TestRun.quickOrFull(4_000, 10_000);
+    private static final int LONG_MESSAGES = TestRun.quickOrFull(400, 1_000);
 
     private final Path directory;
 

@@ -14,6 +14,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.fulcrum.lab.Checkout;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,7 @@ class PackageContentTest {
             .map(directory -> Checkout.own().resolve(directory).toString())
             .toList();
 
+    @SecondTier
     @Test
     void noFileContainsAPathIntoTheCheckout(@TempDir Path tree) throws IOException {
         for (String name : Packages.NAMES) {
@@ -67,6 +69,7 @@ class PackageContentTest {
         }
     }
 
+    @SecondTier
     @Test
     void packagesNeedNoNewerGlibcThanRhel9Has() {
         for (String name : Packages.NAMES) {

@@ -190,6 +190,7 @@ class DrainTest {
      * Before the runtime ends, guests must move to other nodes, and the node's own programs must come home. The new
      * runtime must accept programs again.
      */
+    @SecondTier
     @Test
     void programsSurviveNormalShutdownOfTheRuntime() throws IOException {
         List<Echo> guests = List.of(new Echo("n1"), new Echo("n3"), new Echo("n3"));

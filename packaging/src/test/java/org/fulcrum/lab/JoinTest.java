@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Tests {@code fulcrum join} on machines without systemd. The tests of the packages cover the service. */
+@SecondTier
 @ToleratesLoad
 @Tag("lab")
 @Tag("runtime.node.join")
@@ -44,7 +45,6 @@ class JoinTest {
         return runtime;
     }
 
-    @SecondTier
     @Test
     void clusterWithOneSeedSurvivesRestartsWithoutThatSeed() throws IOException {
         lab.exec("n1", "sh", "-ec", "echo 127.0.1.1 n1 >/tmp/hosts; mount --bind /tmp/hosts /etc/hosts")

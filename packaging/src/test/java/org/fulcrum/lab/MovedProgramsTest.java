@@ -10,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.testing.TestRun;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * between random nodes under {@code --all}. Both runs must have the same output, the same exit status and the same
  * created files. A program that uses large files is moved once before, so that the nodes have already read these files.
  */
+@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.core.tracee")
@@ -35,8 +37,25 @@ class MovedProgramsTest {
     private static final int PROGRAMS_AT_A_TIME = 3;
     private static final int MOVES = TestRun.quickOrFull(3, 20);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final long TAR_BYTES = TestRun.quickOrFull(4_000_000, 40_000_000);
+    private static final long TAR_BYTES = TestRun.quickOrFull(21_000_000, 40_000_000);
     private static final long WORD_BYTES = TestRun.quickOrFull(1_000_000, 5_000_000);
+
+    /** The programs of the first tier. */
+    private static final List<String> QUICK_PROGRAMS = List.of(
+            "gzip",
+            "sort",
+            "python",
+            "sqlite",
+            "shell",
+            "java",
+            "file-calls",
+            "ipc-calls",
+            "edge-calls",
+            "event-loops",
+            "family",
+            "threads",
+            "vectors",
+            "signals");
 
     private final Semaphore freeSlots = new Semaphore(PROGRAMS_AT_A_TIME, true);
     private final long seed = TestRun.seed();
@@ -48,7 +67,8 @@ class MovedProgramsTest {
     }
 
     static Stream<String> programs() {
-        return Programs.ALL.stream().map(Programs.Program::name);
+        return TestRun.quickOrFull(
+                QUICK_PROGRAMS.stream(), Programs.ALL.stream().map(Programs.Program::name));
     }
 
     @Execution(ExecutionMode.CONCURRENT)

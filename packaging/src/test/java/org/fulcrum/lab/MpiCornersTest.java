@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests what Open MPI jobs do apart from sending and receiving, how they end early, and that nothing is left of them.
  */
+@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @SecondTier
 @Tag("lab")

@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests Open MPI jobs: on which nodes they start, and moves of their ranks while the ranks exchange messages. */
+@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("native-btl.dicom")
@@ -134,6 +137,7 @@ class MpiTest {
         assertFinishesVerified(job);
     }
 
+    @SecondTier
     @Test
     void drainMovesRanksToOtherNodes() {
         MpiJob job = startLongJob("--host", "n2", "--oversubscribe", "-n", "3");

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,6 +135,7 @@ class ProcessorsTest {
         assertOutput("avx2 0 bmi2 0 x", run);
     }
 
+    @SecondTier
     @ParameterizedTest
     @CsvSource({"-Xmx64m, cpu-features, BLOCKER", "-XX:UseAVX=1, cpu-held, WARNING"})
     void javaIsPortableOnlyIfItsOptionsRestrictIt(String option, String code, String severity) throws Exception {

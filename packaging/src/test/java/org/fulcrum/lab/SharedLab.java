@@ -40,7 +40,7 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
     /** Contains the shared lab of this JVM. JUnit closes this object at the end of all tests. */
     private record PoolHolder(LabPool pool) implements AutoCloseable {
         PoolHolder() {
-            this(new LabPool("t-shared", 1, NODES.size()));
+            this(new LabPool("t-shared" + System.getProperty("fulcrum.test.jvm", ""), 1, NODES.size()));
         }
 
         @Override
@@ -49,7 +49,7 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
         }
     }
 
-    /** Returns the pool with the lab that all test classes share. The classes run one after the other. */
+    /** Returns the pool with the lab that the test classes of this JVM share. The classes run one after the other. */
     static LabPool pool(ExtensionContext context) {
         return context.getRoot()
                 .getStore(NAMESPACE)

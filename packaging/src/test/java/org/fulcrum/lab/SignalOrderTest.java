@@ -1,5 +1,6 @@
 package org.fulcrum.lab;
 
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -37,6 +38,7 @@ class SignalOrderTest {
     }
 
     /** The signal often arrives just when the program begins its call. */
+    @SecondTier
     @Test
     void signalOfChildArrivesBeforeItsAnswer() throws Exception {
         SelfMovingScript.run(lab, COUNTER + """

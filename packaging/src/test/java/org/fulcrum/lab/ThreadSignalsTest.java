@@ -36,6 +36,7 @@ class ThreadSignalsTest {
         assertEquals(0, program.waitFor());
     }
 
+    @SecondTier
     @Test
     void signalEndsAWaitWithAMaskThatBeginsAtTheSameMoment() throws IOException, InterruptedException {
         Process program =

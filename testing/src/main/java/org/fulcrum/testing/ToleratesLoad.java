@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Lets a lab test class run beside one other class with this annotation. The class must start its own lab, and must
- * neither measure load nor have tight time limits. All other lab classes run alone.
+ * Lets a lab test class run beside one other class with this annotation. The class must neither measure load nor have
+ * tight time limits. All other lab classes run alone.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

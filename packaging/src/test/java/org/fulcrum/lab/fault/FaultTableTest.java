@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests every cell of the table of faults in docs/protocols.md with real runtimes, signals, network interfaces and
+ * Tests the cells of the table of faults in docs/protocols.md with real runtimes, signals, network interfaces and
  * memory limits. Most of the time, the tests only wait until a fault is over. So several labs run at the same time.
  */
 @Tag("lab")
@@ -37,26 +37,17 @@ class FaultTableTest {
     private static final int SIGNALS = 15_000;
     private static final int LABS = TestRun.quickOrFull(3, 4);
 
-    /** The cells of the first tier, as the column for each fault point. */
+    /** The cells of the first tier, as a fault point and a column. */
     private static final Map<String, String> QUICK_CELLS = Map.ofEntries(
-            Map.entry("DEPART_CONNECTED", "target killed"),
             Map.entry("DEPART_PREPARED", "target full"),
-            Map.entry("DEPART_FROZEN", "home killed"),
             Map.entry("DEPART_CAPTURED", "target cut"),
             Map.entry("DEPART_SENT", "target stopped"),
             Map.entry("DEPART_READY", "target killed"),
-            Map.entry("DEPART_RUNNING", "home killed"),
-            Map.entry("DEPART_COMMITTED", "home killed"),
-            Map.entry("DEPART_PARKED", "target killed"),
             Map.entry("ONWARD_PREPARED", "source stopped"),
             Map.entry("ONWARD_STOPPED", "source cut"),
             Map.entry("ONWARD_SENT", "source killed"),
             Map.entry("ONWARD_READY", "home stopped"),
-            Map.entry("ONWARD_RUNNING", "target killed"),
-            Map.entry("ONWARD_COMMITTED", "home killed"),
             Map.entry("RETURN_STOPPED", "home cut"),
-            Map.entry("RETURN_IN_HAND", "home killed"),
-            Map.entry("RETURN_RECEIVED", "source killed"),
             Map.entry("RETURN_COMMITTED", "home killed"));
 
     private final LabPool labs = new LabPool("t-table", LABS, 3);
@@ -77,8 +68,8 @@ class FaultTableTest {
     }
 
     @Test
-    void firstTierHasEveryFaultPointAndEveryColumn() throws IOException {
-        assertEquals(FaultPoint.values().length, quickCells().size());
+    void firstTierHasEveryColumn() throws IOException {
+        assertEquals(QUICK_CELLS.size(), quickCells().size());
         assertEquals(columnsOf(FaultTable.cells()), columnsOf(quickCells()));
     }
 
@@ -135,6 +126,7 @@ class FaultTableTest {
 
     /** The program is reading its input while its home node has no runtime. */
     @Execution(ExecutionMode.CONCURRENT)
+    @SecondTier
     @Test
     void awayProgramContinuesWhenHomeRuntimeIsRestarted() throws Exception {
         labs.run(lab -> {
