@@ -420,6 +420,27 @@ start_runtime() { # NODE
   timeout "$namespace_seconds" sh -c 'echo start >"$0"' "$state/$1/start"
 }
 
+# True if the start of a runtime is over, or if the lab cannot watch it.
+has_started() { # NODE
+  ! starts_runtimes || is_machine "$1" || [ -e "$state/$1/runtime.exit" ] || grep -qs ' is up: ' "$state/$1/runtime.log"
+}
+
+# The first node of each site starts before the others. Nodes that start together wait up to 6 s for a coordinator.
+start_runtimes() {
+  local node site previous_site=
+  local -a first=() others=()
+  for node in $(node_names); do
+    site=$(site_of "$node")
+    if [ "$site" = "$previous_site" ]; then others+=("$node"); else first+=("$node"); fi
+    previous_site=$site
+  done
+  for node in "${first[@]}"; do start_runtime "$node"; done
+  for node in "${first[@]}"; do
+    until_deadline "$namespace_seconds" has_started "$node" || true # await_joined reports the cause
+  done
+  for node in "${others[@]}"; do start_runtime "$node"; done
+}
+
 # --- waiting until the nodes see each other ---------------------------------------------------------------------------
 
 runtime_exit() { # NODE; prints the exit status of its runtime, if the runtime has ended
@@ -598,7 +619,7 @@ up() {
   make_bridge
   for number in $(seq "$nodes"); do make_node "n$number" "$number"; done
   make_console_network
-  for number in $(seq "$nodes"); do start_runtime "n$number"; done
+  start_runtimes
   if starts_runtimes; then await_joined; elif is_debian; then await_booted; fi
   if has_limits; then for number in $(seq "$nodes"); do limit "n$number"; done; fi
   touch "$state/up"
