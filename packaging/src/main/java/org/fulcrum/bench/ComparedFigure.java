@@ -67,12 +67,18 @@ final class ComparedFigure {
         return samples(Pair::ratio);
     }
 
-    /** Returns by which share the upper quartile of the ratios exceeds their lower quartile. */
+    /**
+     * Returns the share by which the median may overstate the difference between the builds. This is the distance from
+     * the median to the end of its confidence interval, on the side of the ratio 1. By a sign test, equal builds exceed
+     * it in at most 3.2 % of comparisons with five or more rounds, for any kind of noise.
+     */
     double spread() {
-        Samples ratios = ratios();
-        return ratios.upperQuartile() == ratios.lowerQuartile()
-                ? 0
-                : ratios.upperQuartile() / ratios.lowerQuartile() - 1;
+        Samples costs = samples(this::cost);
+        double[] sorted = costs.values();
+        int ignored = Math.max(0, sorted.length / 3 - 2);
+        double median = costs.median();
+        double bound = median >= 1 ? sorted[ignored] : sorted[sorted.length - 1 - ignored];
+        return median == bound ? 0 : Math.max(median / bound, bound / median) - 1;
     }
 
     /** Returns the verdict. A difference counts only if it exceeds both the tolerance and the spread. */

@@ -27,7 +27,7 @@ record ComparisonResults(OtherBuild other, List<ComparedFigure> figures, RunCond
                 + "|---|---:|---:|---:|---:|---|\n"
                 + figures.stream().map(ComparisonResults::row).collect(Collectors.joining())
                 + "\nAll values are medians of " + rounds() + " rounds. A ratio is this build divided by "
-                + other.describe() + ". The spread is the distance between the quartiles of the ratios.\n"
+                + other.describe() + ". Noise may have moved it away from 1 by as much as the spread.\n"
                 + conditions.describe() + "\n"
                 + (worse().isEmpty() ? "No figure is worse." : "Worse: " + String.join("; ", worse()) + ".");
     }

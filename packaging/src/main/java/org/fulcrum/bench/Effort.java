@@ -46,5 +46,5 @@ record Effort(
     static final Effort QUICK = new Effort(12, 3, 2, 1024, 10, 5, 2, 60, List.of(1, 2, 6), 1, 1_000_000, 50, 20, 1, 1);
 
     /** Repetitions within one round of a comparison of two builds. */
-    static final Effort COMPARISON = new Effort(4, 3, 3, 256, 10, 1, 1, 60, List.of(1, 6), 1, 1_000_000, 50, 20, 1, 1);
+    static final Effort COMPARISON = new Effort(4, 3, 3, 256, 10, 2, 1, 60, List.of(1, 6), 1, 1_000_000, 50, 20, 1, 1);
 }

@@ -30,7 +30,9 @@ class ComparedFigureTest {
         "within the spread, µs, 80 100 120 140 160, SAME, true",
         "beyond a wide spread, µs, 160 200 240 280 320, WORSE, false",
         "one disturbed round, µs, 100 100 100 100 900, SAME, false",
-        "one good round, µs, 100 130 130 130 130, WORSE, true",
+        "one disturbed round in a slower build, µs, 130 130 130 130 900, WORSE, false",
+        "one good round of five, µs, 99 130 130 130 130, SAME, true",
+        "one good round of nine, µs, 99 130 130 130 130 130 130 130 130, WORSE, true",
         "less time, ms, 80 80 80 80 80, BETTER, false",
         "more memory, MB, 120 120 120 120 120, WORSE, false",
         "less speed, MB/s, 80 80 80 80 80, WORSE, false",
@@ -73,7 +75,7 @@ class ComparedFigureTest {
                 RunConditions.now());
         assertEquals(List.of("forwarded read"), results.worse());
         assertTrue(
-                results.table().contains("| forwarded read | 210 µs | 100 µs | 2.10 | 10 % | WORSE |"),
+                results.table().contains("| forwarded read | 210 µs | 100 µs | 2.10 | 11 % | WORSE |"),
                 results.table());
         JsonObject json = JsonParser.parseString(results.json()).getAsJsonObject();
         assertEquals(5, json.get("rounds").getAsInt());
