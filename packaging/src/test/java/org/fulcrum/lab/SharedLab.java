@@ -37,24 +37,12 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
     private static final String LENT = "lent";
     private static final String FAILED = "failed";
 
-    /** Contains the shared lab of this JVM. JUnit closes this object at the end of all tests. */
-    private record PoolHolder(LabPool pool) implements AutoCloseable {
-        PoolHolder() {
-            this(new LabPool("t-shared" + System.getProperty("fulcrum.test.jvm", ""), 1, NODES.size()));
-        }
+    /** The lab ends with this JVM. A store of JUnit would end it after each class if Maven uses several JVMs. */
+    private static final LabPool POOL =
+            new LabPool("t-shared" + System.getProperty("fulcrum.test.jvm", ""), 1, NODES.size());
 
-        @Override
-        public void close() {
-            pool.close();
-        }
-    }
-
-    /** Returns the pool with the lab that the test classes of this JVM share. The classes run one after the other. */
-    static LabPool pool(ExtensionContext context) {
-        return context.getRoot()
-                .getStore(NAMESPACE)
-                .getOrComputeIfAbsent(PoolHolder.class, key -> new PoolHolder(), PoolHolder.class)
-                .pool();
+    static {
+        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(POOL::close));
     }
 
     @Override
@@ -65,11 +53,10 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
     /** Lends the lab to the test class until the class has ended. */
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        LabPool pool = pool(context);
-        Lab lab = pool.borrow();
+        Lab lab = POOL.borrow();
         while (!becomesTidy(lab)) {
-            pool.giveBack(lab, false);
-            lab = pool.borrow();
+            POOL.giveBack(lab, false);
+            lab = POOL.borrow();
         }
         store(context).put(LENT, lab);
         return lab;
@@ -127,7 +114,7 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
         if (lab != null) {
             boolean passed = store(context).get(FAILED) == null
                     && context.getExecutionException().isEmpty();
-            pool(context).giveBack(lab, passed);
+            POOL.giveBack(lab, passed);
         }
     }
 }

@@ -3,6 +3,7 @@ package org.fulcrum.lab;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests Open MPI jobs whose ranks on other nodes are started with ssh, as outside of a lab. */
+@SecondTier
 @ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SshTest {
-    private static final int MOVES = TestRun.quickOrFull(4, 20);
+    private static final int MOVES = 20;
     private static final long SEED = TestRun.seed();
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
@@ -17,8 +16,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Follows docs/without-root.md on two machines on which nodes of root are running, too. */
+@ExtendWith(SharedLab.class)
 @ToleratesLoad
 @Tag("lab")
 @Tag("runtime.platform")
@@ -42,7 +43,11 @@ class WithoutRootTest {
             print(os.getuid(), shared[-5:].decode(), mapped[:3].decode(), flush=True)
         """;
 
-    private final Lab lab = Lab.up("t-user", 2, Map.of("FULCRUM_LAB_WARM_UP", "no"));
+    private final Lab lab;
+
+    WithoutRootTest(Lab lab) {
+        this.lab = lab;
+    }
 
     private static String[] asUser(int uid, String script) {
         return new String[] {
@@ -84,8 +89,10 @@ class WithoutRootTest {
     }
 
     @AfterAll
-    void down() {
-        lab.close();
+    void endNodesOfTheUser() {
+        for (String node : List.of("n1", "n2")) {
+            lab.exec(node, "pkill", "-KILL", "--uid", "41000").requireSuccess();
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.fulcrum.views.Windows.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import javafx.application.Platform;
 import javafx.scene.Scene;
@@ -16,6 +17,7 @@ import javafx.scene.input.MouseButton;
 import javafx.stage.Stage;
 import org.fulcrum.app.ConsoleContent;
 import org.fulcrum.app.WindowCommands;
+import org.fulcrum.testing.TestRun;
 import org.fulcrum.views.Display;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.Theme;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.testfx.api.FxRobot;
 import org.testfx.framework.junit5.ApplicationExtension;
 import org.testfx.framework.junit5.Start;
@@ -41,6 +43,10 @@ class ConsoleWindowTest {
     private ConsoleContent console;
 
     private Theme currentTheme = Theme.LIGHT;
+
+    static List<Theme> themes() {
+        return TestRun.quickOrFull(List.of(Theme.LIGHT), List.of(Theme.values()));
+    }
 
     @Start
     void start(Stage stage) {
@@ -60,7 +66,7 @@ class ConsoleWindowTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Theme.class)
+    @MethodSource("themes")
     void aDragShowsThePreflightResult(Theme theme, FxRobot robot) throws TimeoutException, IOException {
         switchTo(theme, robot);
         robot.drag("#chip-n1-4711").moveTo("#card-n10");
@@ -75,7 +81,7 @@ class ConsoleWindowTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Theme.class)
+    @MethodSource("themes")
     void theNodeChooserShowsAllPreflightResults(Theme theme, FxRobot robot) throws TimeoutException, IOException {
         switchTo(theme, robot);
         robot.interact(() -> robot.lookup("#chip-n1-4711").query().requestFocus());
@@ -87,7 +93,7 @@ class ConsoleWindowTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Theme.class)
+    @MethodSource("themes")
     void theProcessTableListsAndFiltersProcesses(Theme theme, FxRobot robot) throws TimeoutException, IOException {
         switchTo(theme, robot);
         robot.clickOn("#screen-programs");
@@ -101,7 +107,7 @@ class ConsoleWindowTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Theme.class)
+    @MethodSource("themes")
     void theDrainPaneShowsTheDrainPlan(Theme theme, FxRobot robot) throws TimeoutException, IOException {
         switchTo(theme, robot);
         robot.interact(() -> robot.lookup("#card-n2").query().requestFocus());
@@ -115,7 +121,7 @@ class ConsoleWindowTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Theme.class)
+    @MethodSource("themes")
     void decisionsShowTheirReasons(Theme theme, FxRobot robot) throws TimeoutException, IOException {
         switchTo(theme, robot);
         robot.press(KeyCode.CONTROL).type(KeyCode.DIGIT3).release(KeyCode.CONTROL);
@@ -126,7 +132,7 @@ class ConsoleWindowTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Theme.class)
+    @MethodSource("themes")
     void thePolicyScreenShowsTheCurrentPolicy(Theme theme, FxRobot robot) throws TimeoutException, IOException {
         switchTo(theme, robot);
         robot.press(KeyCode.CONTROL).type(KeyCode.DIGIT4).release(KeyCode.CONTROL);

@@ -16,6 +16,7 @@ import org.fulcrum.lab.fault.FaultTable.Fault;
 import org.fulcrum.runtime.move.FaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests the cells of the table of faults in docs/protocols.md with real runtimes, signals, network interfaces and
  * memory limits. Most of the time, the tests only wait until a fault is over. So several labs run at the same time.
  */
+@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.core.residency")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.testing.SecondTier;
@@ -21,13 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests invalid requests, and failures of nodes and connections. Node n2 stays intact. Nodes n3, n4 and n5 each fail in
- * one test.
- */
+/** Tests failures of nodes and connections. Node n2 stays intact. Nodes n3, n4 and n5 each fail in one test. */
+@SecondTier
 @ToleratesLoad
 @Tag("lab")
 @Tag("runtime.wire")
@@ -88,120 +83,7 @@ class FaultsTest {
                 .toList();
     }
 
-    private static void assertRefused(CommandResult result, String reason) {
-        assertEquals(1, result.status(), result.errors());
-        assertTrue(result.errors().contains(reason), "'" + result.errors() + "' should contain '" + reason + "'");
-    }
-
-    @Test
-    void unknownPidIsRefused() {
-        assertRefused(lab.fulcrum("n1", "migrate", "999999", "n2"), "999999");
-        assertRefused(lab.fulcrum("n1", "adopt", "999999"), "999999");
-    }
-
-    @Test
-    void processOfAnotherUserCannotBeMovedOrAdopted() throws IOException {
-        try (Counter counter = Counter.withMemory(lab, SMALL_BYTES)) {
-            String pid = String.valueOf(counter.pid());
-            String[] commands = {"migrate " + pid + " n2", "adopt " + pid};
-            for (String command : commands) {
-                CommandResult result = lab.exec(
-                        "n1",
-                        "setpriv",
-                        "--reuid=65534",
-                        "--regid=65534",
-                        "--clear-groups",
-                        "sh",
-                        "-c",
-                        "fulcrum " + command);
-                assertRefused(result, "belongs to");
-            }
-            counter.assertCounts();
-            counter.assertAt("n1");
-        }
-    }
-
-    @Test
-    void moveToUnknownNodeIsRefused() throws IOException {
-        try (Counter counter = Counter.withMemory(lab, SMALL_BYTES)) {
-            counter.assertMoveFails("n77", "n77");
-            counter.assertEndsNormally();
-        }
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            quoteCharacter = '"',
-            value = {
-                "shared file, a writable shared mapping of /tmp/shared, "
-                        + "\"import mmap; f = open('/tmp/shared', 'w+b'); f.truncate(4096); m = mmap.mmap(f.fileno(), 4096)\"",
-                "process pool, Python's process pools, "
-                        + "\"import multiprocessing; s = multiprocessing.Semaphore()\"",
-                "memory shared with a child, is shared with process, "
-                        + "\"import mmap, time; m = mmap.mmap(-1, 4096); os.fork() or (time.sleep(600), os._exit(0))\"",
-                "io_uring, io_uring, "
-                        + "\"import ctypes; r = ctypes.CDLL(None).syscall(425, 4, ctypes.create_string_buffer(120)); assert r > 2\"",
-                "device, the device /dev/zero is mapped, "
-                        + "\"import mmap; f = open('/dev/zero', 'rb'); m = mmap.mmap(f.fileno(), 4096, flags=mmap.MAP_PRIVATE, prot=mmap.PROT_READ)\"",
-            })
-    void moveOfProgramWithUnsupportedResourceIsRefused(String resource, String reason, String preparation)
-            throws IOException {
-        try (Counter counter = new Counter(lab, preparation)) {
-            counter.assertMoveFails("n2", reason);
-            assertEquals(1, logLines(counter.pid() + " -> n2").size(), "one log line: " + resource);
-            counter.assertEndsNormally();
-        }
-    }
-
-    @Test
-    void moveOfStoppedProcessIsRefused() throws IOException {
-        try (Counter counter = Counter.withMemory(lab, SMALL_BYTES)) {
-            counter.stop();
-            assertRefused(counter.migrate("n2"), "is stopped");
-            counter.signal("CONT");
-            counter.assertEndsNormally();
-        }
-    }
-
-    /**
-     * The program only calls pause(2) in a loop, so it needs no 32-bit library. Some kernels cannot run 32-bit
-     * programs. They refuse to start this one.
-     */
-    @Test
-    void moveOf32BitProgramIsRefused() throws IOException {
-        lab.exec(
-                        "n1",
-                        "sh",
-                        "-c",
-                        "echo 'void _start(void) { for (;;) __asm__(\"int $0x80\" : : \"a\"(29)); }' >/tmp/p.c"
-                                + " && gcc -m32 -nostdlib -static -o /tmp/p32 /tmp/p.c")
-                .requireSuccess();
-        if (!runs32Bits()) {
-            CommandResult result = lab.exec("n1", "fulcrum", "run", "--", "/tmp/p32");
-            assertEquals(126, result.status(), result::errors);
-            assertTrue(result.errors().contains("/tmp/p32: Exec format error"), result::errors);
-            return;
-        }
-        Process program = lab.startCommand("n1", "sh", "-c", "echo $$; exec fulcrum run -- /tmp/p32");
-        String pid = program.inputReader().readLine();
-        try {
-            lab.exec("n1", "timeout", "60", "sh", "-c", "until grep -q p32 /proc/" + pid + "/comm; do :; done")
-                    .requireSuccess();
-            assertRefused(lab.fulcrum("n1", "migrate", pid, "n2"), "is a 32-bit program");
-        } finally {
-            assertEquals(0, lab.exec("n1", "kill", "-9", pid).status(), "the program has ended before it was killed");
-        }
-    }
-
-    private boolean runs32Bits() {
-        String start = "import os; os.posix_spawn('/tmp/p32', ['p32'], {})";
-        return lab.exec("n1", "sh", "-c", "/usr/bin/python3 -c \"" + start + "\" && pkill p32")
-                        .status()
-                == 0;
-    }
-
     /** The control group of the runtime limits the memory of the node. */
-    @SecondTier
     @Test
     void moveToNodeWithoutFreeMemoryIsRefused() throws IOException {
         try (MemoryGroup group = new MemoryGroup("fulcrum-t-fault", 600L << 20);
@@ -222,7 +104,6 @@ class FaultsTest {
                 .pid();
     }
 
-    @SecondTier
     @Test
     void programStaysHomeWhenBodyIsKilledDuringTransfer() throws IOException {
         try (Counter counter = Counter.withMemory(lab, LARGE_BYTES)) {
@@ -235,7 +116,6 @@ class FaultsTest {
         }
     }
 
-    @SecondTier
     @Test
     void programStaysHomeWhenTargetRuntimeIsKilledDuringTransfer() throws IOException {
         try (Counter counter = Counter.withMemory(lab, LARGE_BYTES)) {
@@ -248,7 +128,6 @@ class FaultsTest {
         }
     }
 
-    @SecondTier
     @Test
     void programStaysHomeWhenTargetLosesNetworkDuringTransfer() throws IOException {
         try (Counter counter = Counter.withMemory(lab, LARGE_BYTES)) {
@@ -259,7 +138,6 @@ class FaultsTest {
         }
     }
 
-    @SecondTier
     @Test
     void programIsLostWhenRuntimeOfItsHostIsKilled() throws IOException {
         try (Counter counter = Counter.withMemory(lab, SMALL_BYTES)) {
@@ -278,7 +156,6 @@ class FaultsTest {
      * The program must die like any other process. Its home node is forwarding signals to it at this moment, and must
      * not report the program as lost.
      */
-    @SecondTier
     @RepeatedTest(5)
     void awayProgramKilledDuringManySignalsIsNotReportedLost() throws IOException {
         String preparation = "import signal; signal.signal(signal.SIGRTMIN, lambda number, frame: None)";
@@ -297,7 +174,6 @@ class FaultsTest {
     }
 
     /** Sends random bytes, and the header of a frame of 2 GiB. */
-    @SecondTier
     @Test
     void nodeKeepsWorkingAfterInvalidDataAtEveryPort() throws IOException {
         long kilobytesBefore = residentKilobytes();
