@@ -14,6 +14,7 @@
 
     <properties>
         <test.jvms>2</test.jvms>
+        <surefire.jit.options>-XX:TieredStopAtLevel=1</surefire.jit.options>
     </properties>
 
     <dependencies>

@@ -83,6 +83,7 @@ class DoctorTest {
                 "note memory: .* of 900 MiB");
     }
 
+    @SecondTier
     @Test
     void wrongClockAndUserNumbersAreFound() throws IOException {
         String addUsers =

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,7 @@ class FamilyTest {
      * A child at the home node sends a signal and then writes to a pipe. Its parent runs on another node. When the
      * parent has read from the pipe, the signal must already be pending.
      */
+    @SecondTier
     @Test
     void signalArrivesBeforeDataWrittenAfterIt() throws IOException {
         String program = """

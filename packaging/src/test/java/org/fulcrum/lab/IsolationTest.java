@@ -147,6 +147,7 @@ class IsolationTest {
         Waits.until("the group is removed", TIMEOUT, () -> !Files.exists(group), group::toString);
     }
 
+    @SecondTier
     @Test
     void userKeepsIdAndPrivateFilesOnlyWithinTheSite() throws IOException {
         String directory = lab.stateDirectory().toString();

@@ -16,13 +16,16 @@ import java.util.regex.Pattern;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lets Debian's Prometheus watch real nodes, with the rules and the dashboard that the packages ship. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ToleratesLoad
 @Tag("lab")
 @Tag("runtime.node.metrics")
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MonitoringTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Path PACKAGING = Checkout.own().resolve("packaging");
+    private static final Pattern OPEN_NODES = Pattern.compile("\nfulcrum_nodes\\{.*state=\"open\".*} 3");
     private static final String PROMTOOL = "/tmp/usr/bin/promtool";
 
     /** The port for the metrics of n3 is in use. */
@@ -41,9 +45,11 @@ class MonitoringTest {
 
     private final LabNode home = LabNode.of(lab, "n1");
 
-    /** Only unpacks the package, because installing it would start a server on this machine. */
-    @BeforeAll
-    void startPrometheus(@TempDir Path download) throws IOException {
+    /** Starts Prometheus once. Only unpacks the package, because installing it would start a server on this machine. */
+    private void startPrometheus(Path download) throws IOException {
+        if (Files.exists(home.file(PROMTOOL))) {
+            return;
+        }
         PreparedFiles.run(List.of(
                 "sh",
                 "-ec",
@@ -108,7 +114,9 @@ class MonitoringTest {
 
     @SecondTier
     @Test
-    void movesAndLossesReachDashboardAndAlerts() throws IOException {
+    @Order(Integer.MAX_VALUE) // kills n2
+    void movesAndLossesReachDashboardAndAlerts(@TempDir Path download) throws IOException {
+        startPrometheus(download);
         Files.createDirectories(home.file(Programs.DIRECTORY));
         assertEquals(0, startAway("ends").finish().status());
         awaitSeries("sum(fulcrum_programs) == 0 and sum(fulcrum_forwarded_calls_total) > 0");
@@ -146,8 +154,10 @@ class MonitoringTest {
                 .toList();
     }
 
+    @SecondTier
     @Test
-    void promtoolAcceptsMetricsAndRules() throws IOException {
+    void promtoolAcceptsMetricsAndRules(@TempDir Path download) throws IOException {
+        startPrometheus(download);
         Files.writeString(home.file("/tmp/page"), page());
         lab.exec("n1", "sh", "-c", PROMTOOL + " check metrics </tmp/page").requireSuccess();
         lab.exec("n1", PROMTOOL, "check", "rules", "/tmp/monitoring/alerts.yml").requireSuccess();
@@ -160,6 +170,15 @@ class MonitoringTest {
                 .matcher(Files.readString(PACKAGING.resolve("monitoring/alerts.yml")))
                 .results()
                 .forEach(selector -> awaitSeries(selector.group()));
+    }
+
+    @Test
+    void pageCountsTheOpenNodes() {
+        Waits.until(
+                "the page counts open nodes",
+                TIMEOUT,
+                () -> OPEN_NODES.matcher(page()).find(),
+                this::page);
     }
 
     @Test

@@ -42,20 +42,7 @@ class MovedProgramsTest {
 
     /** The programs of the first tier. */
     private static final List<String> QUICK_PROGRAMS = List.of(
-            "gzip",
-            "sort",
-            "python",
-            "sqlite",
-            "shell",
-            "java",
-            "file-calls",
-            "ipc-calls",
-            "edge-calls",
-            "event-loops",
-            "family",
-            "threads",
-            "vectors",
-            "signals");
+            "gzip", "sort", "python", "shell", "file-calls", "ipc-calls", "edge-calls", "family", "threads", "signals");
 
     private final Semaphore freeSlots = new Semaphore(PROGRAMS_AT_A_TIME, true);
     private final long seed = TestRun.seed();

@@ -114,6 +114,7 @@ class WithoutRootTest {
         assertEquals(0, program.onExit().join().exitValue());
     }
 
+    @SecondTier
     @Test
     void programThatTheNodeMayNotTraceIsRefusedWithTheCause() throws IOException {
         // The kernel forbids tracing a program whose file the user cannot read.
@@ -129,6 +130,7 @@ class WithoutRootTest {
         return program.inputReader().readLine();
     }
 
+    @SecondTier
     @Test
     void jobStartsOnTheOtherNode() {
         run("n1", "fulcrum cordon n1");

@@ -95,8 +95,8 @@ class RefusedMovesTest {
             counter.assertMoveFails("n2", reason);
             assertEquals(
                     1,
-                    NodeRuntime.logLines(lab, "n1", counter.pid()).stream()
-                            .filter(line -> line.contains(" -> n2"))
+                    NodeRuntime.logLines(lab, "n1").stream()
+                            .filter(line -> line.matches(".*\\b" + counter.pid() + " -> n2.*"))
                             .count(),
                     "one log line: " + resource);
             counter.assertEndsNormally();
