@@ -16,7 +16,7 @@ import org.fulcrum.runtime.linux.ProcFs;
  */
 public final class NodeRuntime {
     /** Log file of restarted runtimes, on their node. */
-    private static final String RESTART_LOG = "/tmp/runtime.log";
+    static final String RESTART_LOG = "/tmp/runtime.log";
 
     private static final long JOIN_TIMEOUT_NANOS = 60_000_000_000L;
     private static final long POLL_INTERVAL_NANOS = 100_000_000;

@@ -76,13 +76,14 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
     }
 
     /**
-     * Deletes all files in the nodes' {@code /tmp}. Returns true if the previous class has left no traces: no process
+     * Deletes the files in the nodes' {@code /tmp}. Returns true if the previous class has left no traces: no process
      * is managed, the first process of each node has only the node's own processes as children, and all nodes are open.
      */
     private static boolean isTidy(Lab lab) {
+        // A restarted runtime still writes its log, and later classes read it.
+        String script = "find /tmp -mindepth 1 ! -path $0 -delete && ps --ppid 1 -o comm=";
         for (String node : NODES) {
-            Lab.CommandResult result =
-                    lab.exec(node, "sh", "-c", "find /tmp -mindepth 1 -delete && ps --ppid 1 -o comm=");
+            Lab.CommandResult result = lab.exec(node, "sh", "-c", script, NodeRuntime.RESTART_LOG);
             if (result.status() != 0 || !result.text().lines().allMatch(OWN_PROCESSES::contains)) {
                 return false;
             }
