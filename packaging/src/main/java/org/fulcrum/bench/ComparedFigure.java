@@ -67,6 +67,11 @@ final class ComparedFigure {
         return samples(Pair::ratio);
     }
 
+    /** Returns the same ratios in the order of the rounds. */
+    List<Double> ratiosByRound() {
+        return rounds.stream().map(Pair::ratio).toList();
+    }
+
     /**
      * Returns the share by which the median may overstate the difference between the builds. This is the distance from
      * the median to the end of its confidence interval, on the side of the ratio 1. By a sign test, equal builds exceed

@@ -68,6 +68,7 @@ record ComparisonResults(OtherBuild other, List<ComparedFigure> figures, RunCond
         row.addProperty("value", figure.own());
         row.addProperty("otherValue", figure.other());
         row.addProperty("ratio", figure.ratios().median());
+        row.add("ratiosByRound", Results.GSON.toJsonTree(figure.ratiosByRound()));
         row.addProperty("spread", figure.spread());
         row.addProperty("verdict", figure.verdict().name().toLowerCase(Locale.ROOT));
         return row;

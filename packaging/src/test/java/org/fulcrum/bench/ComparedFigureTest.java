@@ -81,5 +81,6 @@ class ComparedFigureTest {
         assertEquals(5, json.get("rounds").getAsInt());
         JsonObject row = json.getAsJsonArray("figures").get(0).getAsJsonObject();
         assertEquals("worse", row.get("verdict").getAsString());
+        assertEquals(5, row.getAsJsonArray("ratiosByRound").size());
     }
 }
