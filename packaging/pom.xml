@@ -72,6 +72,7 @@
                         <FULCRUM_LAB_WARM_UP>no</FULCRUM_LAB_WARM_UP>
                     </environmentVariables>
                     <systemPropertyVariables>
+                        <!-- Maven drops a value that consists only of this placeholder. -->
                         <fulcrum.test.jvm>0${surefire.forkNumber}</fulcrum.test.jvm>
                     </systemPropertyVariables>
                 </configuration>

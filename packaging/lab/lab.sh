@@ -632,7 +632,7 @@ remove_failed_lab() {
   say "lab '$lab' did not start; removing it"
   rm -rf "${logs:?}/$lab"
   mkdir -p "$logs/$lab"
-  (cd "$state" && cp --parents lab.log ./*/runtime.log "$logs/$lab") 2>/dev/null || true
+  (cd "$state" && cp --parents lab.log ./*/runtime*.log "$logs/$lab") 2>/dev/null || true
   say "its logs are in $logs/$lab"
   sweep
 }

@@ -75,7 +75,7 @@ public final class Bench {
                 System.exit(0);
             }
             default -> {
-                if (Benches.ALL.stream().noneMatch(n -> n.name().equals(argument))) {
+                if (Benches.named(Set.of(argument)).isEmpty()) {
                     exitWithUsage("unknown option or name '" + argument + "'");
                 }
                 selected.add(argument);
@@ -84,6 +84,9 @@ public final class Bench {
     }
 
     private static String help() {
+        List<String> compared = Benches.named(Benches.COMPARED).stream()
+                .map(Benches.NamedBench::name)
+                .toList();
         StringBuilder names = new StringBuilder();
         Benches.ALL.forEach(n -> names.append("  %-13s %s%n".formatted(n.name(), n.description())));
         return """
@@ -98,7 +101,7 @@ public final class Bench {
               --quick       use fewer repetitions, and do not write the results to files
               --against REV build a commit or a release such as 0.1, and measure both builds alternately. Prints the ratio
                             and the spread of each figure, and writes no files. Without names, takes at most 10
-                            minutes and runs idle, small-move, calls, big-move and dicom
+                            minutes and runs: %s
               --json        print JSON instead of the table
               --protect-all, --security-off
                             give the two nodes stream.protection=all or security=off; do not write the results to files
@@ -108,7 +111,7 @@ public final class Bench {
             Exit status: 0 all goals met, 1 a bench failed or a goal was not met, 2 invalid arguments.
             With --against, goals do not count: 1 means that a bench failed, or that a figure is worse by more than
             15 %% and by more than its spread.
-            """.formatted(names);
+            """.formatted(String.join(" ", compared), names);
     }
 
     private int compare(String revision) throws IOException, InterruptedException {
@@ -122,13 +125,10 @@ public final class Bench {
             return USAGE;
         }
         Set<String> names = selected.isEmpty() ? Benches.COMPARED : selected;
-        List<Benches.NamedBench> benches = Benches.ALL.stream()
-                .filter(named -> names.contains(named.name()))
-                .toList();
         System.err.println("bench: building " + other.get().describe() + ", unless it is in the cache");
         try {
             Path checkout = other.get().build(Collections.disjoint(names, Benches.WITH_CONSOLE) ? "runtime" : "app");
-            List<ComparedFigure> figures = new Comparison(checkout, benches, configs).run(deadline);
+            List<ComparedFigure> figures = new Comparison(checkout, Benches.named(names), configs).run(deadline);
             ComparisonResults compared = new ComparisonResults(other.get(), figures, RunConditions.now());
             System.out.println(json ? compared.json() : compared.table());
             return compared.worse().isEmpty() ? 0 : 1;
@@ -147,10 +147,8 @@ public final class Bench {
         boolean complete = true;
         try (Lab lab = Lab.up(LAB, 2, Map.of(), configs)) {
             NodeBenches nodes = new NodeBenches(lab, quick ? Effort.QUICK : Effort.FULL, Turn.ALONE);
-            for (Benches.NamedBench named : Benches.ALL) {
-                if (selected.isEmpty() || selected.contains(named.name())) {
-                    complete &= run(named, nodes);
-                }
+            for (Benches.NamedBench named : selected.isEmpty() ? Benches.ALL : Benches.named(selected)) {
+                complete &= run(named, nodes);
             }
         }
         if (complete && selected.isEmpty() && writesResults()) {

@@ -93,6 +93,11 @@ final class Benches {
 
     private Benches() {}
 
+    /** Returns the benches with these names, in the order in which they run. */
+    static List<NamedBench> named(Set<String> names) {
+        return ALL.stream().filter(bench -> names.contains(bench.name())).toList();
+    }
+
     /** Runs one bench. */
     interface Bench {
         List<Measurement> run(NodeBenches nodes) throws IOException, InterruptedException;

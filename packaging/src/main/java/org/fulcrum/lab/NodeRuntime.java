@@ -15,9 +15,6 @@ import org.fulcrum.runtime.linux.ProcFs;
  * The Fulcrum runtime of a lab node. The runtime can be killed and restarted while the node's programs continue to run.
  */
 public final class NodeRuntime {
-    /** Log file of restarted runtimes, on their node. */
-    static final String RESTART_LOG = "/tmp/runtime.log";
-
     private static final long JOIN_TIMEOUT_NANOS = 60_000_000_000L;
     private static final long POLL_INTERVAL_NANOS = 100_000_000;
 
@@ -35,10 +32,14 @@ public final class NodeRuntime {
 
     /** Returns the log lines of the first runtime of a node, and then those of all restarted ones. */
     public static List<String> logLines(Lab lab, String node) {
-        Path first = lab.stateDirectory().resolve(node).resolve("runtime.log");
-        return Stream.of(first, LabNode.of(lab, node).file(RESTART_LOG))
+        Path restartLog = restartLog(lab, node);
+        return Stream.of(restartLog.resolveSibling("runtime.log"), restartLog)
                 .flatMap(NodeRuntime::lines)
                 .toList();
+    }
+
+    private static Path restartLog(Lab lab, String node) {
+        return lab.stateDirectory().resolve(node).resolve("runtime-restarted.log");
     }
 
     /** Returns the log lines of a home node that name one of its processes. */
@@ -187,7 +188,7 @@ public final class NodeRuntime {
                 node,
                 "sh",
                 "-c",
-                "exec " + command + " node --config " + config + " </dev/null >>" + RESTART_LOG + " 2>&1");
+                "exec " + command + " node --config " + config + " </dev/null >>" + restartLog(lab, node) + " 2>&1");
         awaitConnected(others);
     }
 

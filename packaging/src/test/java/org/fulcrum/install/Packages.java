@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.fulcrum.lab.Checkout;
+import org.fulcrum.testing.TestRun;
 import org.jspecify.annotations.Nullable;
 
 /** The packages of the current build. They are created once per JVM. Thread-safe. */
@@ -46,7 +47,7 @@ final class Packages {
     }
 
     private static String build() {
-        String output = "packaging/target/packages-" + System.getProperty("fulcrum.test.jvm", "1");
+        String output = "packaging/target/packages-" + TestRun.jvmId();
         Checkout.run("packaging/package/build.sh", System.getProperty("java.home"), output);
         return output;
     }

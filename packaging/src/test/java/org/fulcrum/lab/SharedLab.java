@@ -3,7 +3,7 @@ package org.fulcrum.lab;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -32,14 +32,12 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
     private static final Set<String> OWN_PROCESSES = Set.of("java", "lab-rsh", "sleep");
 
     private static final Duration TIDY_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Namespace NAMESPACE = Namespace.create(SharedLab.class);
     private static final String LENT = "lent";
     private static final String FAILED = "failed";
 
     /** The lab ends with this JVM. A store of JUnit would end it after each class if Maven uses several JVMs. */
-    private static final LabPool POOL =
-            new LabPool("t-shared" + System.getProperty("fulcrum.test.jvm", ""), 1, NODES.size());
+    private static final LabPool POOL = new LabPool("t-shared" + TestRun.jvmId(), 1, NODES.size());
 
     static {
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(POOL::close));
@@ -64,15 +62,13 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
 
     /** Waits until the lab is tidy, at most 3 s. Nodes list a program for a moment after its end. */
     private static boolean becomesTidy(Lab lab) {
-        long deadline = System.nanoTime() + TIDY_TIMEOUT.toNanos();
-        while (!isTidy(lab)) {
-            if (System.nanoTime() - deadline > 0) {
-                System.out.println("starting a new shared lab, because the previous class has left traces");
-                return false;
-            }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        try {
+            Waits.until("the shared lab is tidy", TIDY_TIMEOUT, () -> isTidy(lab));
+            return true;
+        } catch (AssertionError untidy) {
+            System.out.println("starting a new shared lab, because the previous class has left traces");
+            return false;
         }
-        return true;
     }
 
     /**
@@ -80,10 +76,9 @@ public final class SharedLab implements ParameterResolver, AfterTestExecutionCal
      * is managed, the first process of each node has only the node's own processes as children, and all nodes are open.
      */
     private static boolean isTidy(Lab lab) {
-        // A restarted runtime still writes its log, and later classes read it.
-        String script = "find /tmp -mindepth 1 ! -path $0 -delete && ps --ppid 1 -o comm=";
+        String script = "find /tmp -mindepth 1 -delete && ps --ppid 1 -o comm=";
         for (String node : NODES) {
-            Lab.CommandResult result = lab.exec(node, "sh", "-c", script, NodeRuntime.RESTART_LOG);
+            Lab.CommandResult result = lab.exec(node, "sh", "-c", script);
             if (result.status() != 0 || !result.text().lines().allMatch(OWN_PROCESSES::contains)) {
                 return false;
             }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,18 +45,10 @@ class UpgradeTest {
     private final Path oldRelease;
     private final Lab lab;
 
-    UpgradeTest() throws IOException {
-        String commit = runScript("release-commit.sh", OLD_RELEASE);
-        oldRelease = Path.of(runScript("lab/old-release.sh", commit, System.getProperty("java.home")));
+    UpgradeTest() {
+        String commit = Checkout.run("packaging/release-commit.sh", OLD_RELEASE);
+        oldRelease = Path.of(Checkout.run("packaging/lab/old-release.sh", commit, System.getProperty("java.home")));
         lab = Lab.up("t-upgrade", NODES.size(), Map.of(), List.of("n1: stop.own=stay"));
-    }
-
-    private static String runScript(String script, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(arguments));
-        command.addFirst(System.getProperty("fulcrum.test.repository") + "/packaging/" + script);
-        return Lab.awaitResult(new ProcessBuilder(command).start(), TIMEOUT)
-                .requireSuccess()
-                .strip();
     }
 
     @BeforeEach

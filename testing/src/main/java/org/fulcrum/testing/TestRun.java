@@ -11,6 +11,11 @@ public final class TestRun {
         return Long.parseLong(System.getProperty("fulcrum.test.seed", FIXED_SEED));
     }
 
+    /** Returns a text that differs between the JVMs that run tests at the same time. */
+    public static String jvmId() {
+        return System.getProperty("fulcrum.test.jvm", "0");
+    }
+
     /** Returns {@code full} under {@code ./fulcrum test --all}, and {@code quick} in all other runs. */
     public static <T> T quickOrFull(T quick, T full) {
         return Boolean.getBoolean("fulcrum.test.all") ? full : quick;

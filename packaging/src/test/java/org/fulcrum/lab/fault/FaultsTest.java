@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FaultsTest {
-    private static final long SMALL_BYTES = 8L << 20;
     private static final long LARGE_BYTES = 768L << 20;
     private static final long MAX_GROWTH_KILOBYTES = 64 << 10;
 
@@ -140,7 +139,7 @@ class FaultsTest {
 
     @Test
     void programIsLostWhenRuntimeOfItsHostIsKilled() throws IOException {
-        try (Counter counter = Counter.withMemory(lab, SMALL_BYTES)) {
+        try (Counter counter = Counter.withMemory(lab, FaultScene.SMALL_BYTES)) {
             counter.migrate("n4").requireSuccess();
             counter.assertCounts();
             counter.assertAt("n4");
@@ -199,7 +198,7 @@ class FaultsTest {
         assertTrue(
                 residentKilobytes() - kilobytesBefore < MAX_GROWTH_KILOBYTES,
                 "the memory of the runtime grew by 64 MiB or more");
-        try (Counter counter = Counter.withMemory(lab, SMALL_BYTES)) {
+        try (Counter counter = Counter.withMemory(lab, FaultScene.SMALL_BYTES)) {
             counter.migrate("n2").requireSuccess();
             counter.assertCounts();
             counter.assertAt("n2");

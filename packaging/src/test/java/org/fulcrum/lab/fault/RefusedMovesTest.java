@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RefusedMovesTest {
-    private static final long SMALL_BYTES = 8L << 20;
 
     private final Lab lab;
 
@@ -46,7 +45,7 @@ class RefusedMovesTest {
 
     @Test
     void processOfAnotherUserCannotBeMovedOrAdopted() throws IOException {
-        try (Counter counter = Counter.withMemory(lab, SMALL_BYTES)) {
+        try (Counter counter = Counter.withMemory(lab, FaultScene.SMALL_BYTES)) {
             String pid = String.valueOf(counter.pid());
             String[] commands = {"migrate " + pid + " n2", "adopt " + pid};
             for (String command : commands) {
@@ -68,7 +67,7 @@ class RefusedMovesTest {
 
     @Test
     void moveToUnknownNodeIsRefused() throws IOException {
-        try (Counter counter = Counter.withMemory(lab, SMALL_BYTES)) {
+        try (Counter counter = Counter.withMemory(lab, FaultScene.SMALL_BYTES)) {
             counter.assertMoveFails("n77", "n77");
             counter.assertEndsNormally();
         }
@@ -105,7 +104,7 @@ class RefusedMovesTest {
 
     @Test
     void moveOfStoppedProcessIsRefused() throws IOException {
-        try (Counter counter = Counter.withMemory(lab, SMALL_BYTES)) {
+        try (Counter counter = Counter.withMemory(lab, FaultScene.SMALL_BYTES)) {
             counter.stop();
             assertRefused(counter.migrate("n2"), "is stopped");
             counter.signal("CONT");
