@@ -124,6 +124,27 @@ class ArchiveTest {
     }
 
     @Test
+    void stoppingNodeSendsItsEventsAlthoughAMemberIsUnknown() throws Exception {
+        // The second console has the name of the first. So the group has one member more than the nodes know.
+        try (SmallCluster cluster = new SmallCluster(directory).start("n1").start("n2");
+                Connection first = Connector.find().connect(cluster.consoleSettings());
+                Connection second = Connector.find().connect(cluster.consoleSettings())) {
+            cluster.awaitAllSeeEachOther("n1", "n2");
+            for (Connection console : List.of(first, second)) {
+                Await.until(
+                        "the console has news of n2",
+                        () -> console.snapshot().node("n2").isPresent());
+            }
+
+            cluster.stop("n2");
+
+            Await.until(
+                    "n1 has the last event of n2",
+                    () -> cluster.verb("n1", "events").out().contains("n2 has stopped"));
+        }
+    }
+
+    @Test
     void newConsoleSeesHistoryAndConfiguredAutomation() throws Exception {
         try (SmallCluster cluster = new SmallCluster(directory).start("n1")) {
             cluster.verb("n1", "adopt", "100");

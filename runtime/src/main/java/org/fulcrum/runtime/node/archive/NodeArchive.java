@@ -174,7 +174,7 @@ public final class NodeArchive implements AutoCloseable {
                 } else {
                     int before = unsent.size();
                     task.run();
-                    if (unsent.size() > before) {
+                    if (unsent.size() > before || stopped) {
                         sendEvents(SiteView.of(membership));
                     }
                 }
@@ -261,14 +261,21 @@ public final class NodeArchive implements AutoCloseable {
         return site.inView().size() >= 0.9 * membership.controlPlane().groupSize();
     }
 
-    /** Sends copies of this node's events to the archivists. The events wait while no other archivist is known. */
+    /**
+     * Sends copies of this node's events to the archivists. The events wait while the archivists are uncertain. A node
+     * that stops cannot wait, so it uses the archivists that it knows.
+     */
     private void sendEvents(SiteView site) {
-        if (!unsent.isEmpty() && site.archivists().size() > 1 && site.hearsAnotherMember() && knowsSite(site)) {
+        if (!unsent.isEmpty() && (stopped || knowsArchivists(site))) {
             unsent.stream()
                     .gather(Gatherers.windowFixed(EVENTS_PER_MESSAGE))
                     .forEach(batch -> send(site.archivists(), batch, List.of()));
             unsent.clear();
         }
+    }
+
+    private boolean knowsArchivists(SiteView site) {
+        return site.archivists().size() > 1 && site.hearsAnotherMember() && knowsSite(site);
     }
 
     /** Sends some losses to one random node, which may have been away when they changed. */
