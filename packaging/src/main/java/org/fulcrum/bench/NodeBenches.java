@@ -262,10 +262,15 @@ final class NodeBenches {
     List<Measurement> bigMove() throws IOException, InterruptedException {
         double[] raw = new double[effort.bigMoves()];
         double[] moved = new double[effort.bigMoves()];
-        for (int i = 0; i < raw.length; i++) {
-            raw[i] = streamBytesPerSecond(STREAM_PORT + i, bigBytes()) / 1e6;
-            moved[i] = bigMoveBytesPerSecond() / 1e6;
+        // the first pair does not count: the first big move of a node is slower than later ones
+        for (int i = -1; i < raw.length; i++) {
+            double rawSpeed = streamBytesPerSecond(STREAM_PORT + 1 + i, bigBytes()) / 1e6;
+            double moveSpeed = bigMoveBytesPerSecond() / 1e6;
             turn.pass();
+            if (i >= 0) {
+                raw[i] = rawSpeed;
+                moved[i] = moveSpeed;
+            }
         }
         return List.of(Measurement.withBaseline(
                 "moving " + MpiPairs.bytes(bigBytes()),
