@@ -82,7 +82,7 @@ class RefusedMovesTest {
                 "process pool, Python's process pools, "
                         + "\"import multiprocessing; s = multiprocessing.Semaphore()\"",
                 "memory shared with a child, is shared with process, "
-                        + "\"import mmap, time; m = mmap.mmap(-1, 4096); os.fork() or (time.sleep(600), os._exit(0))\"",
+                        + "\"import mmap; m = mmap.mmap(-1, 4096); ends = os.pipe(); os.fork() or (os.close(ends[1]), os.read(ends[0], 1), os._exit(0))\"",
                 "io_uring, io_uring, "
                         + "\"import ctypes; r = ctypes.CDLL(None).syscall(425, 4, ctypes.create_string_buffer(120)); assert r > 2\"",
                 "device, the device /dev/zero is mapped, "
