@@ -374,11 +374,11 @@ public final class ConfigFile {
         return text;
     }
 
-    /** Returns the value of a key. A {@code #} after a space begins a comment. */
+    /** Returns the value of a key. A {@code #} at the start of the value or after a space begins a comment. */
     private String value(String key, String defaultValue) {
         return properties
                 .getProperty(key, defaultValue)
-                .replaceFirst("\\s#.*", "")
+                .replaceFirst("(?s)(^|\\s)#.*", "")
                 .strip();
     }
 }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigFileTest {
     @TempDir
@@ -201,6 +202,14 @@ class ConfigFileTest {
         String message = String.valueOf(assertThrows(ConfigException.class, () -> ConfigFile.read(missingFile))
                 .getMessage());
         assertTrue(message.startsWith(missingFile + ": cannot be read"), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"= # ann has left", "=# ann", "=\t#ann", ": # ann", " # ann", "= # see docs\\n ann"})
+    void commentAfterEmptyValueIsNoValue(String rest) throws Exception {
+        NodeConfig config = ConfigFile.read(file("node.name=n1", "people.admin" + rest, "seeds" + rest));
+        assertEquals(List.of(), config.security().roles().get(Role.ADMIN));
+        assertEquals(List.of(), config.seeds());
     }
 
     @ParameterizedTest
