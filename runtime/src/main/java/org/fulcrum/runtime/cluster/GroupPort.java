@@ -19,7 +19,7 @@ import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listening socket of a channel. Passes only connections with an accepted certificate to JGroups. */
+/** The listening socket of a channel. With TLS, passes only connections with an accepted certificate to JGroups. */
 final class GroupPort extends ServerSocket {
     private static final Logger LOG = LoggerFactory.getLogger(GroupPort.class);
 
@@ -28,13 +28,13 @@ final class GroupPort extends ServerSocket {
 
     private static final Duration ERROR_PAUSE = Duration.ofSeconds(1);
 
-    private final GroupTls tls;
+    private final Optional<GroupTls> tls;
     private final Queue<GroupSocket> handshakes = new ConcurrentLinkedQueue<>();
 
     /** An empty element means that this port is closed. */
     private final BlockingQueue<Optional<GroupSocket>> ready = new LinkedBlockingQueue<>();
 
-    GroupPort(GroupTls tls) throws IOException {
+    GroupPort(Optional<GroupTls> tls) throws IOException {
         this.tls = tls;
     }
 
@@ -51,7 +51,7 @@ final class GroupPort extends ServerSocket {
                 implAccept(socket);
                 makeRoom();
                 handshakes.add(socket);
-                socket.startHandshake(false, () -> {
+                socket.accepted(() -> {
                     ready.add(Optional.of(socket));
                     handshakes.remove(socket);
                 });

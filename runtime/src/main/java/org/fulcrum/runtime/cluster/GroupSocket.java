@@ -1,14 +1,17 @@
 package org.fulcrum.runtime.cluster;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -17,27 +20,37 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.fulcrum.runtime.security.Identity;
-import org.jgroups.util.Util;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP socket whose streams are encrypted. As with plain TCP, connecting, writing a little and closing do not wait for
- * the peer's program: the handshake has its own thread, and early writes wait in a buffer.
+ * A connection of the group. JGroups sends all messages on one thread, and closes connections during a change of the
+ * view. So connecting, writing and closing never wait for the peer. The connection and its TLS handshake are made on
+ * their own thread, and writes go through a {@link SendQueue}.
  */
 final class GroupSocket extends Socket {
-    /** Timeout for the whole handshake. */
+    /** Timeout for connecting and for the whole handshake. */
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(15);
+
+    /**
+     * Timeout for a connection on which nothing arrives, in milliseconds. Members send a heartbeat every 2 s. After an
+     * outage, TCP may wait 2 minutes before it sends again, and JGroups refuses a second connection meanwhile.
+     */
+    private static final int SILENCE_MILLIS = 12_000;
 
     /** JGroups reads each connection on one thread, and does not report from which socket a message has come. */
     private static final ThreadLocal<GroupSocket> LAST_READ = new ThreadLocal<>();
 
-    private final GroupTls tls;
-    private final CompletableFuture<SSLSocket> established = new CompletableFuture<>();
-    private final Output output = new Output();
+    private final Optional<GroupTls> tls;
+    private final CompletableFuture<InputStream> established = new CompletableFuture<>();
+    private final SendQueue output = new SendQueue(this::abort);
+    private volatile @Nullable SSLSocket layer;
+    private volatile @Nullable InetSocketAddress destination;
 
-    /** False until the TLS layer has taken the plain streams of this socket. */
-    private volatile boolean layered;
+    /** The thread on which the TLS layer takes the plain streams of this socket. */
+    private volatile @Nullable Thread layeringThread;
 
-    GroupSocket(GroupTls tls) {
+    /** Creates an unconnected socket. {@code tls} is empty with {@code security=off}. */
+    GroupSocket(Optional<GroupTls> tls) {
         this.tls = tls;
     }
 
@@ -46,29 +59,34 @@ final class GroupSocket extends Socket {
         return Optional.ofNullable(LAST_READ.get());
     }
 
+    /** Starts to connect. If that fails, this socket is closed. */
     @Override
-    public void connect(SocketAddress peer, int timeoutMillis) throws IOException {
-        super.connect(peer, timeoutMillis);
-        startHandshake(true, () -> {});
+    public void connect(SocketAddress peer, int timeoutMillis) {
+        destination = (InetSocketAddress) peer;
+        startHandshake(timeoutMillis, () -> {});
     }
 
-    /** Starts the handshake. If the handshake fails, this socket is closed. */
-    void startHandshake(boolean client, Runnable onSuccess) throws IOException {
-        setTcpNoDelay(true);
-        SSLSocket layer = tls.credentials().newSocket(this, client);
-        layered = true;
+    /** Starts the handshake of an accepted connection. If the handshake fails, this socket is closed. */
+    void accepted(Runnable onSuccess) {
+        startHandshake(0, onSuccess);
+    }
+
+    private void startHandshake(int connectMillis, Runnable onSuccess) {
         CompletableFuture<?> unusedTimer = established
                 .orTimeout(HANDSHAKE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failed -> {
-                    abort();
-                    return layer;
+                .whenComplete((input, failed) -> {
+                    if (failed != null) {
+                        abort();
+                    }
                 });
         Thread.ofVirtual().name("group handshake").start(() -> {
             try {
-                layer.startHandshake();
-                tls.member(layer.getSession());
-                established.complete(layer);
-                output.open(layer.getOutputStream());
+                if (destination != null) {
+                    super.connect(destination, connectMillis);
+                }
+                setTcpNoDelay(true);
+                setSoTimeout(SILENCE_MILLIS);
+                openStreams();
                 onSuccess.run();
             } catch (IOException failed) {
                 fail(failed);
@@ -76,15 +94,49 @@ final class GroupSocket extends Socket {
         });
     }
 
-    /** Returns the peer, if its certificate is still accepted. */
+    private void openStreams() throws IOException {
+        if (tls.isEmpty()) {
+            output.open(super.getOutputStream());
+            established.complete(super.getInputStream());
+            return;
+        }
+        layeringThread = Thread.currentThread();
+        SSLSocket encrypted = tls.get().credentials().newSocket(this, destination != null);
+        layeringThread = null;
+        encrypted.startHandshake();
+        tls.get().member(encrypted.getSession());
+        layer = encrypted;
+        output.open(encrypted.getOutputStream());
+        established.complete(encrypted.getInputStream());
+    }
+
+    /** Returns true as soon as connecting has begun. */
+    @Override
+    public boolean isConnected() {
+        return destination != null || super.isConnected();
+    }
+
+    @Override
+    public InetAddress getInetAddress() {
+        InetSocketAddress peer = destination;
+        return peer != null ? peer.getAddress() : super.getInetAddress();
+    }
+
+    @Override
+    public int getPort() {
+        InetSocketAddress peer = destination;
+        return peer != null ? peer.getPort() : super.getPort();
+    }
+
+    /** Returns the peer of an encrypted connection, if its certificate is still accepted. */
     Identity peer() throws IOException {
-        return tls.member(layer().getSession());
+        return tls.orElseThrow().member(Objects.requireNonNull(layer).getSession());
     }
 
     /** Closes this socket. Logs the error, unless the peer has only gone away. */
     void fail(IOException error) {
         if (error instanceof SSLException && !(error.getCause() instanceof IOException) && !isClosed()) {
-            tls.refusals().refused(getInetAddress().getHostAddress(), cause(error));
+            tls.orElseThrow().refusals().refused(getInetAddress().getHostAddress(), cause(error));
         }
         abort();
     }
@@ -101,32 +153,30 @@ final class GroupSocket extends Socket {
                 : text;
     }
 
+    /** Closes this socket at once. Waiting bytes are dropped. */
     void abort() {
-        Util.close(this);
-    }
-
-    @Override
-    public void close() throws IOException {
-        super.close();
+        try {
+            super.close();
+        } catch (IOException alreadyBroken) {
+            // the descriptor is closed in any case
+        }
         established.cancel(false);
     }
 
-    private SSLSocket layer() throws SocketException {
-        try {
-            return established.join();
-        } catch (CompletionException | CancellationException failed) {
-            throw new SocketException("the TLS handshake has failed", failed);
-        }
+    /** Closes this socket after the waiting bytes are sent. Does not wait. */
+    @Override
+    public void close() {
+        output.close();
     }
 
     @Override
     public InputStream getInputStream() throws IOException {
-        return layered ? new Input() : super.getInputStream();
+        return Thread.currentThread().equals(layeringThread) ? super.getInputStream() : new Input();
     }
 
     @Override
     public OutputStream getOutputStream() throws IOException {
-        return layered ? output : super.getOutputStream();
+        return Thread.currentThread().equals(layeringThread) ? super.getOutputStream() : output;
     }
 
     private final class Input extends InputStream {
@@ -140,35 +190,13 @@ final class GroupSocket extends Socket {
         public int read(byte[] bytes, int offset, int length) throws IOException {
             LAST_READ.set(GroupSocket.this);
             try {
-                return layer().getInputStream().read(bytes, offset, length);
-            } catch (SSLException failed) {
+                return established.join().read(bytes, offset, length);
+            } catch (CompletionException | CancellationException failed) {
+                throw new SocketException("the connection was not established", failed);
+            } catch (SSLException | SocketTimeoutException failed) {
                 fail(failed);
-                throw new SocketException("the TLS connection has failed", failed);
+                throw new SocketException("the connection has failed", failed);
             }
-        }
-    }
-
-    private final class Output extends OutputStream {
-        private OutputStream target = new ByteArrayOutputStream();
-
-        synchronized void open(OutputStream encrypted) throws IOException {
-            ((ByteArrayOutputStream) target).writeTo(encrypted);
-            target = encrypted;
-        }
-
-        @Override
-        public void write(int value) throws IOException {
-            write(new byte[] {(byte) value}, 0, 1);
-        }
-
-        @Override
-        public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
-            if (isClosed()
-                    || target instanceof ByteArrayOutputStream early && early.size() > GroupStack.MAX_FRAME_BYTES) {
-                abort();
-                throw new SocketException("Socket closed");
-            }
-            target.write(bytes, offset, length);
         }
     }
 }

@@ -2,8 +2,10 @@ package org.fulcrum.runtime.cluster;
 
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jgroups.JChannel;
+import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.protocols.relay.RELAY3;
 import org.jgroups.protocols.relay.SiteUUID;
@@ -11,9 +13,9 @@ import org.jgroups.protocols.relay.config.RelayConfig;
 import org.jgroups.stack.ProtocolStack;
 
 /**
- * Creates JGroups channels with their protocol stack. The transport is TCP with {@link GroupTls}. A member is suspected
- * to have failed if its connection breaks or if it is silent for 8 s. It then has 1 s for a new handshake and an
- * answer.
+ * Creates JGroups channels with their protocol stack. The transport is TCP with {@link GroupSockets}. A member is
+ * suspected to have failed if its connection breaks or if it is silent for 8 s. It then has 1 s for a new handshake and
+ * an answer.
  *
  * <p>The stack does not contain JGroups' flow control protocols UFC and MFC, because a channel with them loops forever
  * after a reconnect. The stack also does not contain FD_SOCK2, because this protocol for failure detection opens a
@@ -69,7 +71,7 @@ final class GroupStack {
     private static RELAY3 relay(GroupSettings settings) {
         RelayConfig.SiteConfig siteConfig = new RelayConfig.SiteConfig(settings.cluster());
         settings.gatewayGroup().map(SiteBridge::new).ifPresent(siteConfig::addBridge);
-        RELAY3 relay = new RELAY3();
+        RELAY3 relay = new SiteRelay();
         relay.setSite(settings.cluster());
         relay.setMaxSiteMasters(1);
         relay.canBecomeSiteMaster(settings.gatewayGroup().isPresent());
@@ -85,9 +87,13 @@ final class GroupStack {
         JChannel channel = new JChannel(new ByteArrayInputStream(xml))
                 .name(settings.name())
                 .setDiscardOwnMessages(true);
-        if (settings.credentials().enabled()) {
-            GroupTls.install(channel, settings);
-        }
+        Optional<GroupTls> tls =
+                settings.credentials().enabled() ? Optional.of(GroupTls.install(channel, settings)) : Optional.empty();
+        channel.getProtocolStack().getTransport().setSocketFactory(new GroupSockets(tls));
+        GroupMerge merge = new GroupMerge();
+        merge.setProtocolStack(channel.getProtocolStack());
+        channel.getProtocolStack().insertProtocol(merge, ProtocolStack.Position.ABOVE, TCPPING.class);
+        merge.init();
         return channel;
     }
 
@@ -102,7 +108,6 @@ final class GroupStack {
                    enable_suspect_events="true" use_virtual_threads="false" diag.enabled="false"
                    thread_pool.min_threads="0" thread_pool.max_threads="64"/>
               <TCPPING initial_hosts="%s" port_range="0" async_discovery="true" num_discovery_runs="3"/>
-              <MERGE3 min_interval="4s" max_interval="10s"/>
               <FD_ALL3 timeout="8s" interval="2s"/>
               <VERIFY_SUSPECT2 timeout="1s"/>
               <pbcast.NAKACK2 use_mcast_xmit="false" xmit_interval="2s"/>

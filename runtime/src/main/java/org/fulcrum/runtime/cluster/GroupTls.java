@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.cluster;
 
-import java.io.IOException;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,15 +11,9 @@ import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.RefusalLog;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.TCP;
-import org.jgroups.util.DefaultSocketFactory;
 
-/**
- * Creates the TLS sockets of a channel, and decides which certificates may join it. The factory of
- * {@code org.jgroups.util.TLS} is not used: with it, handshakes run on the one thread that sends and on the one that
- * accepts, so a single frozen peer would silence this member.
- */
-final class GroupTls extends DefaultSocketFactory {
-
+/** Decides which certificates may join a channel, and renews its connections after a change of the certificate. */
+final class GroupTls {
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(1);
 
     private final Credentials credentials;
@@ -38,24 +29,15 @@ final class GroupTls extends DefaultSocketFactory {
         this.certificateInUse = new AtomicReference<>(credentials.loadedAt());
     }
 
-    /** Makes a channel use TLS. The channel must not be connected yet. */
-    static void install(JChannel channel, GroupSettings settings) {
+    /** Makes a channel check the sender of each message. The channel must not be connected yet. */
+    static GroupTls install(JChannel channel, GroupSettings settings) {
         TCP transport = (TCP) channel.getProtocolStack().getTransport();
         GroupTls tls = new GroupTls(settings, transport);
-        transport.setSocketFactory(tls);
+
         SenderCheck check = new SenderCheck(tls);
         check.init(transport);
         transport.msgProcessingPolicy(check);
-    }
-
-    @Override
-    public Socket createSocket(String service) {
-        return new GroupSocket(this);
-    }
-
-    @Override
-    public ServerSocket createServerSocket(String service) throws IOException {
-        return new GroupPort(this);
+        return tls;
     }
 
     Credentials credentials() {
