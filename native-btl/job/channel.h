@@ -37,6 +37,7 @@ enum frame_type {
 	FRAME_SIGNAL = 73,
 	FRAME_STOPPED = 74,
 	FRAME_EXITED = 75,
+	FRAME_GROUP_SIGNAL = 76,
 };
 
 /* How the job gets a standard stream. */
@@ -49,12 +50,15 @@ struct job_start {
 	int64_t offsets[STREAMS];
 	uint32_t modes[STREAMS];
 	uint32_t umask;
+	uint32_t is_pipe[STREAMS]; /* true if the caller's stream is a pipe or a socket */
+	uint32_t leads_group;	   /* true if the caller leads its process group */
 };
 
 /* Payload of FRAME_EXITED. */
 struct job_end {
 	int64_t offsets[STREAMS]; /* file offsets of the reopened streams */
 	int64_t input_bytes;	  /* number of relayed bytes that the job has read */
+	int64_t output_continues; /* true if children of the job still have a relayed output open */
 };
 
 struct frame {

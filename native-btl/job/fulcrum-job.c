@@ -44,7 +44,7 @@ struct texts {
 static struct texts arguments, variables;
 static struct job_start start;
 static int job_fds[STREAMS] = {-1, -1, -1};
-static pid_t job;
+static pid_t job, group;
 static _Atomic bool job_ended;
 
 static void append(struct texts *list, const char *text)
@@ -150,7 +150,7 @@ static _Noreturn void become_job(int launcher, const char *socket)
 {
 	static char *no_variables[] = {NULL};
 
-	setpgid(0, 0);
+	setpgid(0, group);
 	prctl(PR_SET_PDEATHSIG, SIGKILL); /* without its parent, nobody would receive the job's output and status */
 	for (int stream = 0; stream < STREAMS; stream++)
 		if (dup2(job_fds[start.modes[stream] == STREAM_AS_OUTPUT ? STDOUT_FILENO : stream], stream) < 0)
@@ -191,11 +191,10 @@ static void *report_end(void *unused)
 			end.offsets[stream] = lseek(job_fds[stream], 0, SEEK_CUR);
 			close(job_fds[stream]); /* NFS shows the data to other clients only after the close */
 		} else if (start.modes[stream] == STREAM_RELAYED && stream != STDIN_FILENO) {
-			close(job_fds[stream]);
-			relay_await_end(stream);
+			end.output_continues |= relay_flush(stream);
 		}
 	}
-	if (start.modes[STDIN_FILENO] == STREAM_RELAYED) {
+	if (start.modes[STDIN_FILENO] == STREAM_RELAYED && !start.is_pipe[STDIN_FILENO]) {
 		end.input_bytes = relay_stop(STDIN_FILENO);
 		ioctl(job_fds[STDIN_FILENO], FIONREAD, &unread);
 		end.input_bytes -= unread;
@@ -205,11 +204,33 @@ static void *report_end(void *unused)
 	return unused;
 }
 
-/* Returns true for the signals that terminals, shells and timeout(1) send to a whole process group. */
-static bool is_for_group(int number)
+/* Returns a new process group. Its leader ends at once, and stays a zombie, so that the group continues to exist. */
+static pid_t create_group(void)
 {
-	return number == SIGHUP || number == SIGINT || number == SIGQUIT || number == SIGTERM || number == SIGCONT ||
-	       number == SIGTSTP || number == SIGTTIN || number == SIGTTOU || number == SIGWINCH;
+	pid_t leader = fork();
+	siginfo_t end;
+
+	if (leader == 0)
+		_exit(setpgid(0, 0));
+	if (leader < 0 || waitid(P_PID, (id_t)leader, &end, WEXITED | WNOWAIT) != 0)
+		err(EX_OSERR, "cannot create a process group for the job");
+	return leader;
+}
+
+static void close_pipe(int fd)
+{
+	close(fd);
+}
+
+/* Closes the job's end of a pipe, so that the caller notices when the job closes the stream. */
+static void start_relay(int stream, int fd)
+{
+	if (stream != STDIN_FILENO || start.is_pipe[stream])
+		close(job_fds[stream]); /* with other input, report_end counts the unread bytes there */
+	if (stream == STDIN_FILENO)
+		relay_to(stream, fd, close_pipe);
+	else
+		relay_from(stream, fd, start.is_pipe[stream] ? READ_WRITES : READ_LINES, close_pipe);
 }
 
 static void run_job(int launcher, const char *socket)
@@ -217,6 +238,7 @@ static void run_job(int launcher, const char *socket)
 	int pipes[STREAMS];
 	const struct frame *frame;
 
+	group = start.leads_group ? 0 : create_group();
 	for (int stream = 0; stream < STREAMS; stream++)
 		pipes[stream] = open_stream(stream);
 	job = fork();
@@ -224,20 +246,23 @@ static void run_job(int launcher, const char *socket)
 		err(EX_OSERR, "cannot start the job");
 	if (job == 0)
 		become_job(launcher, socket);
-	setpgid(job, job);
+	group = group ?: job;
+	setpgid(job, group);
 	channel_wait_without_timeout();
 	channel_send(FRAME_STARTED, job, NULL, 0);
 	for (int stream = 0; stream < STREAMS; stream++)
 		if (pipes[stream] >= 0)
-			(stream == STDIN_FILENO ? relay_to : relay_from)(stream, pipes[stream]);
+			start_relay(stream, pipes[stream]);
 	start_thread(report_end, NULL);
 	while ((frame = channel_receive()) != NULL) {
-		if (frame->type == FRAME_SIGNAL)
-			kill(is_for_group((int)frame->number) ? -job : job, (int)frame->number);
+		if (frame->type == FRAME_SIGNAL || frame->type == FRAME_GROUP_SIGNAL)
+			kill(frame->type == FRAME_SIGNAL ? job : -group, (int)frame->number);
 		relay_handle(frame);
 	}
-	if (!job_ended)
-		kill(-job, SIGKILL); /* fulcrum-run was killed, or its node is gone */
+	if (!job_ended) { /* fulcrum-run was killed, or its node is gone */
+		kill(-group, SIGKILL);
+		kill(-job, SIGKILL); /* the job may have made a group of its own */
+	}
 }
 
 static struct texts read_order(void)

@@ -7,21 +7,29 @@
 #include <pthread.h>
 #include <semaphore.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sysexits.h>
+#include <time.h>
 #include <unistd.h>
 
 #define STACK_BYTES (256 * 1024)
 #define BACKGROUND_POLL_MICROS 200000
 
+/* An incomplete line waits this long for its end. */
+#define REST_TIMEOUT_MILLIS 1000
+
 static struct stream {
 	bool started;
 	int fd;
-	pthread_mutex_t fd_lock; /* held during each read and write */
-	sem_t received;		 /* posted for each frame of the peer */
-	sem_t ended;
-	bool peer_closed;
+	void (*release)(int fd);
+	sem_t received; /* posted for each frame of the peer */
+	_Atomic bool peer_closed;
 	_Atomic int write_error;
-	int64_t written_bytes;
+	pthread_mutex_t lock; /* held during each read and write, and for the next four fields */
+	pthread_cond_t changed;
+	bool ended;
+	int64_t written_bytes; /* by this side, or by the peer */
+	struct reader reader;
 	size_t length;
 	char data[MAX_PAYLOAD_BYTES];
 } streams[STREAMS];
@@ -62,12 +70,32 @@ static bool await_retry(int fd, short event)
 	return error == EAGAIN || error == EINTR;
 }
 
-static void *finish(struct stream *stream)
+static void finish(struct stream *stream)
 {
-	if (stream->fd >= STREAMS)
-		close(stream->fd);
-	sem_post(&stream->ended);
-	return NULL;
+	pthread_mutex_lock(&stream->lock);
+	if (!stream->ended)
+		stream->release(stream->fd);
+	stream->ended = true;
+	pthread_cond_broadcast(&stream->changed);
+	pthread_mutex_unlock(&stream->lock);
+}
+
+/* Waits for data, and returns the length of the next payload; 0 at the end. The lock is free during the wait. */
+static size_t read_payload(struct stream *stream)
+{
+	struct pollfd ready = {.fd = stream->fd, .events = POLLIN};
+	ssize_t length;
+
+	do {
+		int events = poll(&ready, 1, stream->reader.rest_bytes > 0 ? REST_TIMEOUT_MILLIS : -1);
+
+		pthread_mutex_lock(&stream->lock);
+		length = stream->ended ? 0 : (events == 0 ? reader_take_rest : reader_fill)(&stream->reader, stream->data);
+		pthread_mutex_unlock(&stream->lock);
+	} while (length < 0 && await_retry(stream->fd, POLLIN));
+	if (length < 0)
+		warn("cannot read the input of the job");
+	return length < 0 ? 0 : (size_t)length;
 }
 
 static void *send_data(void *argument)
@@ -75,33 +103,46 @@ static void *send_data(void *argument)
 	struct stream *stream = argument;
 
 	while (!stream->peer_closed) {
-		pthread_mutex_lock(&stream->fd_lock);
-		ssize_t got = read(stream->fd, stream->data, sizeof(stream->data));
+		size_t length = read_payload(stream);
 
-		pthread_mutex_unlock(&stream->fd_lock);
-		if (got < 0 && await_retry(stream->fd, POLLIN))
-			continue;
-		if (got < 0)
-			warn("cannot read the input of the job");
-		if (!channel_send(FRAME_DATA, stream - streams, stream->data, got > 0 ? (size_t)got : 0) || got <= 0)
+		if (!channel_send(FRAME_DATA, stream - streams, stream->data, length) || length == 0)
 			break;
 		await(&stream->received);
+		pthread_mutex_lock(&stream->lock);
+		stream->written_bytes = stream->reader.read_bytes - (int64_t)stream->reader.rest_bytes;
+		pthread_cond_broadcast(&stream->changed);
+		pthread_mutex_unlock(&stream->lock);
 	}
-	return finish(stream);
+	finish(stream);
+	return NULL;
 }
 
-static bool write_frame(struct stream *stream)
+static bool write_piece(struct stream *stream, const char *piece, size_t length)
 {
-	for (size_t done = 0; done < stream->length;) {
-		pthread_mutex_lock(&stream->fd_lock);
-		ssize_t written = write(stream->fd, stream->data + done, stream->length - done);
+	for (size_t done = 0; done < length;) {
+		pthread_mutex_lock(&stream->lock);
+		errno = EPIPE;
+		ssize_t written = stream->ended ? -1 : write(stream->fd, piece + done, length - done);
 
 		if (written > 0) {
 			done += (size_t)written;
 			stream->written_bytes += written;
 		}
-		pthread_mutex_unlock(&stream->fd_lock);
+		pthread_mutex_unlock(&stream->lock);
 		if (written < 0 && !await_retry(stream->fd, POLLOUT))
+			return false;
+	}
+	return true;
+}
+
+static bool write_frame(struct stream *stream)
+{
+	uint32_t length;
+
+	for (size_t at = PIECE_HEAD_BYTES; at <= stream->length; at += length + PIECE_HEAD_BYTES) {
+		memcpy(&length, stream->data + at - PIECE_HEAD_BYTES, sizeof(length));
+		errno = EPROTO;
+		if (length > stream->length - at || !write_piece(stream, stream->data + at, length))
 			return false;
 	}
 	return true;
@@ -119,27 +160,30 @@ static void *write_data(void *argument)
 		}
 		channel_send(FRAME_WRITTEN, stream - streams, NULL, 0);
 	}
-	return finish(stream);
+	finish(stream);
+	return NULL;
 }
 
-static void start(struct stream *stream, int fd, void *(*function)(void *))
+static void start(struct stream *stream, int fd, void (*release)(int fd), void *(*function)(void *))
 {
 	stream->started = true;
 	stream->fd = fd;
-	pthread_mutex_init(&stream->fd_lock, NULL);
+	stream->release = release;
+	pthread_mutex_init(&stream->lock, NULL);
+	pthread_cond_init(&stream->changed, NULL);
 	sem_init(&stream->received, 0, 0);
-	sem_init(&stream->ended, 0, 0);
 	start_thread(function, stream);
 }
 
-void relay_from(int stream, int fd)
+void relay_from(int stream, int fd, enum read_unit unit, void (*release)(int fd))
 {
-	start(&streams[stream], fd, send_data);
+	reader_open(&streams[stream].reader, fd, unit);
+	start(&streams[stream], fd, release, send_data);
 }
 
-void relay_to(int stream, int fd)
+void relay_to(int stream, int fd, void (*release)(int fd))
 {
-	start(&streams[stream], fd, write_data);
+	start(&streams[stream], fd, release, write_data);
 }
 
 void relay_handle(const struct frame *frame)
@@ -160,14 +204,44 @@ void relay_handle(const struct frame *frame)
 	sem_post(&stream->received);
 }
 
-void relay_await_end(int stream)
+bool relay_flush(int number)
 {
-	await(&streams[stream].ended);
+	struct stream *stream = &streams[number];
+	struct pollfd hangup = {.fd = stream->fd};
+	int64_t goal = INT64_MAX;
+	int unread;
+	bool open;
+
+	pthread_mutex_lock(&stream->lock);
+	if (!stream->ended && poll(&hangup, 1, 0) == 0 && ioctl(stream->fd, FIONREAD, &unread) == 0)
+		goal = stream->reader.read_bytes + unread;
+	while (!stream->ended && stream->written_bytes < goal)
+		pthread_cond_wait(&stream->changed, &stream->lock);
+	open = !stream->ended;
+	pthread_mutex_unlock(&stream->lock);
+	return open;
+}
+
+void relay_await_end(int number, int seconds)
+{
+	struct stream *stream = &streams[number];
+	struct timespec deadline;
+	int error = 0;
+
+	clock_gettime(CLOCK_REALTIME, &deadline);
+	deadline.tv_sec += seconds;
+	if (!stream->started)
+		return;
+	pthread_mutex_lock(&stream->lock);
+	while (!stream->ended && error == 0)
+		error = seconds == 0 ? pthread_cond_wait(&stream->changed, &stream->lock)
+				     : pthread_cond_timedwait(&stream->changed, &stream->lock, &deadline);
+	pthread_mutex_unlock(&stream->lock);
 }
 
 int64_t relay_stop(int stream)
 {
-	pthread_mutex_lock(&streams[stream].fd_lock);
+	finish(&streams[stream]);
 	return streams[stream].written_bytes;
 }
 

@@ -6,23 +6,27 @@
 #define FULCRUM_RELAY_H
 
 #include "channel.h"
+#include "reader.h"
 
 /* Starts a thread with a small stack. Ends the process with a message if this fails. */
 void start_thread(void *(*function)(void *), void *argument);
 
-/* Sends the data of a descriptor to the peer. If the peer can write no more, a descriptor above 2 is closed. */
-void relay_from(int stream, int fd);
+/* Sends the data of a descriptor to the peer. Calls `release` at the end of the data, or if the peer can write no more. */
+void relay_from(int stream, int fd, enum read_unit unit, void (*release)(int fd));
 
-/* Writes the peer's data to a descriptor. At the end of the data, a descriptor above 2 is closed. */
-void relay_to(int stream, int fd);
+/* Writes the peer's data to a descriptor. Calls `release` at the end of the data, or if a write has failed. */
+void relay_to(int stream, int fd, void (*release)(int fd));
 
 /* Handles FRAME_DATA, FRAME_WRITTEN and FRAME_CLOSED, and ignores other frames. Never blocks. */
 void relay_handle(const struct frame *frame);
 
-/* Waits until the peer has written all data of a stream that relay_from has started. */
-void relay_await_end(int stream);
+/* Waits until the peer has written the data that is in a pipe now. Returns true if the pipe still has writers. */
+bool relay_flush(int stream);
 
-/* Stops a stream for good, and returns the number of bytes written. Its descriptor must be one that does not block. */
+/* Waits for the end of a stream, at most `seconds` unless that is 0. Returns at once if the stream is not relayed. */
+void relay_await_end(int stream, int seconds);
+
+/* Stops a stream for good, and returns the number of bytes written. */
 int64_t relay_stop(int stream);
 
 /* Returns the errno of the write that has ended a stream, or 0. */

@@ -2,6 +2,13 @@
 #ifndef FULCRUM_REMOTE_START_H
 #define FULCRUM_REMOTE_START_H
 
+#include <limits.h>
+#include <stdbool.h>
+#include <sys/stat.h>
+
+/* Finds the file that execvp(3) would execute. */
+bool find_program(const char *name, char path[PATH_MAX], struct stat *file);
+
 /*
  * Runs a job on another node, and ends this process with the job's exit status. Returns only if the job cannot start
  * there, after it has printed the reason. The process is unchanged then.

@@ -97,9 +97,10 @@ static bool shares_offset(int fd, pid_t other, bool *visible)
 
 /*
  * Returns true if no other process uses the file offset while the job runs. A reopened file has its own offset. So the
- * jobs of `for …; do fulcrum run … & done >log` would overwrite each other's output.
+ * jobs of `for …; do fulcrum run … & done >log` would overwrite each other's output. A parent that waits may share the
+ * offset of an input. It must not share that of an output, because it may write in a trap, or after the job was killed.
  */
-static bool owns_offset(int fd)
+static bool owns_offset(int fd, bool writes)
 {
 	DIR *processes = opendir("/proc");
 	bool owns = processes != NULL && compare(fd, getpid(), fd) == 0;
@@ -108,7 +109,7 @@ static bool owns_offset(int fd)
 	for (pid_t other; owns && (other = next_number(processes)) >= 0;) {
 		bool shares = other != getpid() && shares_offset(fd, other, &visible);
 
-		owns = other == getppid() ? visible && (!shares || parent_only_waits()) : !shares;
+		owns = other == getppid() ? visible && (!shares || (!writes && parent_only_waits())) : !shares;
 	}
 	if (processes != NULL)
 		closedir(processes);
@@ -120,7 +121,7 @@ static bool may_reopen(int fd, int flags)
 	struct statfs system;
 
 	if ((flags & O_APPEND) == 0)
-		return owns_offset(fd);
+		return owns_offset(fd, (flags & O_ACCMODE) != O_RDONLY);
 	/* If several clients of an NFS server append to one file, data gets lost (open(2)). */
 	return fstatfs(fd, &system) == 0 && system.f_type != NFS_SUPER_MAGIC;
 }
@@ -152,7 +153,10 @@ static enum stream_mode prepare(int fd)
 
 void streams_prepare(struct job_start *start)
 {
+	struct stat file;
+
 	for (int fd = 0; fd < STREAMS; fd++) {
+		start->is_pipe[fd] = fstat(fd, &file) == 0 && (S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode));
 		start->modes[fd] = prepare(fd);
 		start->offsets[fd] = lseek(fd, 0, SEEK_CUR);
 	}
@@ -160,15 +164,24 @@ void streams_prepare(struct job_start *start)
 
 void streams_finish(const struct job_start *start, const struct job_end *end)
 {
-	struct stat input;
-
 	for (int fd = 0; fd < STREAMS; fd++)
 		if (start->modes[fd] == STREAM_REOPENED)
 			lseek(fd, end->offsets[fd], SEEK_SET);
 	/* The relay reads ahead. A loop such as `while read line; do fulcrum run …; done <list` needs these bytes. */
-	if (start->modes[STDIN_FILENO] == STREAM_RELAYED && fstat(STDIN_FILENO, &input) == 0 &&
-	    S_ISREG(input.st_mode)) {
+	if (start->modes[STDIN_FILENO] == STREAM_RELAYED && !start->is_pipe[STDIN_FILENO]) {
 		relay_stop(STDIN_FILENO);
 		lseek(STDIN_FILENO, start->offsets[STDIN_FILENO] + end->input_bytes, SEEK_SET);
+	}
+}
+
+void streams_close(int fd)
+{
+	int null = open("/dev/null", O_RDWR);
+
+	if (null < 0) {
+		close(fd);
+	} else if (null != fd) {
+		dup2(null, fd);
+		close(null);
 	}
 }

@@ -13,4 +13,7 @@ void streams_prepare(struct job_start *start);
 /* Sets the file offsets to where the job has left them, for the commands that use these files next. */
 void streams_finish(const struct job_start *start, const struct job_end *end);
 
+/* Closes a standard stream. /dev/null takes its number, so that no other descriptor gets it. */
+void streams_close(int fd);
+
 #endif

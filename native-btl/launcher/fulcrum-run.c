@@ -25,6 +25,7 @@
 
 #include "../job/remote_start.h"
 #include "../self/conversation.h"
+#include "numpy_version.h"
 
 #define ANSWER_TIMEOUT_MILLIS 20000
 #define BUSY_PAUSE_MILLIS 200
@@ -41,6 +42,7 @@ struct options {
 	const char *cpu;  /* "portable", "native", or NULL: the node decides */
 	const char *home; /* "best", "here", "chosen" (by another node), or NULL: the node decides */
 	bool or_else_run; /* true to run the program even if no node manages it */
+	int numpy;	  /* the result of numpy_version */
 };
 
 enum outcome { REGISTERED, REFUSED, NO_NODE, BUSY, OTHER_HOME };
@@ -84,7 +86,7 @@ static void usage(FILE *to)
 
 static bool send_request(const struct conversation *connection, const struct options *options)
 {
-	char question[160];
+	char question[192];
 	char home[32] = "";
 	char cpu[32] = "";
 	int length;
@@ -93,7 +95,8 @@ static bool send_request(const struct conversation *connection, const struct opt
 		snprintf(cpu, sizeof(cpu), ",\"cpu\":\"%s\"", options->cpu);
 	if (options->home != NULL)
 		snprintf(home, sizeof(home), ",\"home\":\"%s\"", options->home);
-	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld%s%s%s%s%s}\n", (long)getpid(),
+	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld,\"numpy\":%d%s%s%s%s%s}\n",
+			  (long)getpid(), options->numpy,
 			  options->automatic ? "" : ",\"auto\":false", options->best ? ",\"best\":true" : "",
 			  options->other_clusters ? ",\"others\":true" : "", cpu, home);
 
@@ -239,6 +242,8 @@ static int execute(char **program)
 	 * mapping, and the process could not be moved (see fulcrum-mpirun.c).
 	 */
 	setenv("PMIX_MCA_gds", "hash", false);
+	/* libuv, which Julia and Node.js use, would create io_urings even if the program never needs them. */
+	setenv("UV_USE_IO_URING", "0", false);
 	/*
 	 * If the kernel cannot execute a program, execvp(3) runs it as a shell script. The user would then see a syntax
 	 * error.
@@ -319,8 +324,10 @@ int main(int argc, char **argv)
 {
 	struct options options = {.automatic = true};
 	int program = parse(argc, argv, &options);
-	enum outcome outcome = register_with_node(&options);
+	enum outcome outcome;
 
+	options.numpy = numpy_version(argv[program]);
+	outcome = register_with_node(&options);
 	if (outcome == OTHER_HOME) {
 		run_at_other_home(&options, argv + program);
 		options.home = "here";

@@ -164,6 +164,52 @@ class BestHomeTest {
     }
 
     @Test
+    void scriptWritesToTheLogWhileTheJobAndItsChildWrite() {
+        assertEquals("job\ntrap\nend\nscript\nchild", output("""
+                mkfifo step last; await() { until grep -q $1 order; do sleep 0.02; done; }
+                bash -c 'trap "echo trap" USR1
+                    $RUN sh -c "echo job; read x <step; (read x <last; echo child) & echo end" & wait; wait
+                    echo script' >order &
+                touch order; await job; kill -USR1 $!; await trap; echo >step; wait; echo >last; await child; cat order
+                """));
+    }
+
+    @Test
+    void writesOfSeveralJobsAreNotTorn() {
+        String jobs = """
+                jobs4() { for c in a b c d; do $RUN perl -e "syswrite STDOUT, '$c' x $1 . chr $2 for 1..$3" & done; wait; }
+                """;
+        assertEquals("4", output(jobs + "jobs4 99 0 10000 | sort -zu | tr -dc '\\0' | wc -c"));
+        assertEquals("4", output(jobs + "jobs4 9999 10 200 >long; sort -u long | wc -l"));
+    }
+
+    @Test
+    void otherEndOfAPipeNoticesThatTheJobHasClosedIt() {
+        assertEquals("n2\nend", output("""
+                mkfifo closed; $RUN sh -c 'hostname; exec >&-; read x <closed' | { cat; echo end; echo >closed; }
+                """));
+        assertEquals("141", output("{ yes; echo $? >closed; } | $RUN sh -c 'exec <&-; cat closed'"));
+    }
+
+    @Test
+    void jobLeadsAGroupOnlyIfItsLauncherDoes() {
+        String leads = "$RUN perl -e 'print getpgrp == $$ ? 1 : 0'";
+        assertEquals("01", output(leads + "; setsid -w " + leads));
+    }
+
+    @SecondTier
+    @Test
+    void signalReachesTheChildrenOnlyIfItWasSentToTheGroup() {
+        String script = """
+                rm -f up; mkfifo up; set -m
+                $RUN bash -c 'trap : TERM; sh -c "echo >up; sleep 1"; echo $?' 2>/dev/null &
+                set +m; read <up; kill -- %s$!; wait
+                """;
+        assertEquals("0", output(script.formatted("")));
+        assertEquals("143", output(script.replace("sleep 1", "exec sleep 60").formatted("-")));
+    }
+
+    @Test
     void jobStartsHereWithTheReasonIfItCannotStartThere() {
         assertStartsHere(
                 "cd /tmp; $RUN hostname; ls -A | grep '^.fulcrum-' || true", "/tmp is not the same directory on n2");

@@ -1,7 +1,10 @@
 package org.fulcrum.runtime.move;
 
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.linux.ProcFs;
 
@@ -13,6 +16,11 @@ import org.fulcrum.runtime.linux.ProcFs;
 public final class WithheldCpuVariable {
     /** Name of the environment variable. */
     public static final String NAME = "FULCRUM_CPU_WITHOUT";
+
+    /** The variable that lists the features that NumPy may use. Versions before 1.25 ignore it. */
+    public static final String NUMPY_ENABLE = "NPY_ENABLE_CPU_FEATURES";
+
+    private static final Pattern NUMPY_1 = Pattern.compile("(/.*/numpy/)core/_multiarray_umath");
 
     /** A user who has given this option to Java has chosen its processor features. */
     private static final String JAVA_OPTION = "-XX:UseAVX=";
@@ -33,12 +41,31 @@ public final class WithheldCpuVariable {
     static CpuFeatures read(int pid) {
         Map<String, String> environment = ProcFs.environment(pid);
         String withheld = environment.get(NAME);
-        return withheld == null || isUnrestrictedJava(pid, environment) ? CpuFeatures.NONE : parse(withheld);
+        if (withheld == null) {
+            return CpuFeatures.NONE;
+        }
+        String maps = ProcFs.text(pid, "maps").orElse("");
+        return isUnrestrictedJava(pid, maps, environment) || hasUnrestrictedNumPy(pid, maps, environment)
+                ? CpuFeatures.NONE
+                : parse(withheld);
+    }
+
+    /**
+     * Returns whether the process has loaded a NumPy before 1.25 that was given only the variable of later versions.
+     * The file dtypes.py is new in 1.25.
+     */
+    private static boolean hasUnrestrictedNumPy(int pid, String maps, Map<String, String> environment) {
+        return environment.containsKey(NUMPY_ENABLE)
+                && maps.lines()
+                        .filter(line -> line.contains("_multiarray_umath"))
+                        .map(NUMPY_1::matcher)
+                        .filter(Matcher::find)
+                        .anyMatch(numPy ->
+                                Files.notExists(ProcFs.file("/proc/" + pid + "/root" + numPy.group(1) + "dtypes.py")));
     }
 
     /** Java ignores the variables, and compiles code for all features of its processor unless options prevent this. */
-    private static boolean isUnrestrictedJava(int pid, Map<String, String> environment) {
-        String maps = ProcFs.text(pid, "maps").orElse("");
+    private static boolean isUnrestrictedJava(int pid, String maps, Map<String, String> environment) {
         // Java's launchers have libjli.so from their start, and load libjvm.so later.
         return (maps.contains("/libjli.so") || maps.contains("/libjvm.so"))
                 && !ProcFs.text(pid, "cmdline").orElse("").contains(JAVA_OPTION)

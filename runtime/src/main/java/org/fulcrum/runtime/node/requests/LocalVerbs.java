@@ -118,7 +118,7 @@ public final class LocalVerbs implements VerbHandler {
         JsonObject answer = adopt(operator, pid, terms);
         JsonArray environment = new JsonArray();
         ManagedMarker.variables(member.self(), terms).forEach(environment::add);
-        cpuVariables(pid, fields.optionalText("cpu")).forEach(environment::add);
+        cpuVariables(pid, fields).forEach(environment::add);
         if (member.nodeParts().isPresent()) {
             environment.add(
                     "FULCRUM_MAILBOXES=" + member.nodeParts().get().engine().mailboxDirectory(pid));
@@ -189,7 +189,12 @@ public final class LocalVerbs implements VerbHandler {
      * Returns the variables that the launcher adds to its environment. By default, these variables limit the program to
      * processor features that all nodes have.
      */
-    private List<String> cpuVariables(int pid, Optional<String> cpu) throws OperatorException {
+    private List<String> cpuVariables(int pid, RequestFields fields) throws OperatorException {
+        Optional<String> cpu = fields.optionalText("cpu");
+        int numPy = fields.optionalText("numpy")
+                .filter(text -> text.matches("[0-9]{1,4}"))
+                .map(Integer::parseInt)
+                .orElse(0);
         if (cpu.isPresent() && !List.of("portable", "native").contains(cpu.get())) {
             throw new OperatorException("bad-request", "\"cpu\" must be portable or native");
         }
@@ -202,7 +207,7 @@ public final class LocalVerbs implements VerbHandler {
         CpuFeatures withheld = nodeFeatures.without(CpuBaseline.of(rows).common());
         return cpu.equals(Optional.of("native"))
                 ? List.of()
-                : PortableEnvironment.variables(ProcFs.environment(pid), nodeFeatures, withheld);
+                : PortableEnvironment.variables(ProcFs.environment(pid), nodeFeatures, withheld, numPy);
     }
 
     private static Optional<Boolean> optionalBoolean(RequestFields fields, String name) throws OperatorException {

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.CpuFeature;
 import org.fulcrum.runtime.abi.CpuFeatures;
@@ -21,7 +20,6 @@ final class PortableEnvironment {
     private static final String TUNABLES = "GLIBC_TUNABLES";
     private static final String HWCAPS = "glibc.cpu.hwcaps=";
     private static final int WORD_BITS = 64;
-    private static final int FIRST_VECTOR_LEVEL = 3;
 
     private PortableEnvironment() {}
 
@@ -31,10 +29,12 @@ final class PortableEnvironment {
      * @param present variables that the environment already has
      * @param nodeFeatures processor features of the node
      * @param withheld features that the program must not use
+     * @param numPyVersion version of the program's NumPy, as for {@link NumPyVariable#of}
      * @return the variables, each as {@code NAME=value}. Empty if no feature is withheld, or if the user's value of
      *     GLIBC_TUNABLES cannot be extended.
      */
-    static List<String> variables(Map<String, String> present, CpuFeatures nodeFeatures, CpuFeatures withheld) {
+    static List<String> variables(
+            Map<String, String> present, CpuFeatures nodeFeatures, CpuFeatures withheld, int numPyVersion) {
         String tunables = present.getOrDefault(TUNABLES, "");
         if (withheld.isEmpty() || !isReadableByLauncher(tunables)) {
             return List.of();
@@ -48,7 +48,7 @@ final class PortableEnvironment {
             added.put("OPENBLAS_CORETYPE", openBlasCore(usable));
             added.put("MKL_ENABLE_INSTRUCTIONS", mklInstructions(usable));
         }
-        added.put("NPY_DISABLE_CPU_FEATURES", numPyNames(withheld));
+        added.putAll(NumPyVariable.of(present, nodeFeatures, usable, numPyVersion));
         added.put("OPENSSL_ia32cap", openSslMask(withheld));
         return added.entrySet().stream()
                 .filter(e -> !e.getValue().isEmpty())
@@ -123,27 +123,6 @@ final class PortableEnvironment {
             return "AVX2";
         }
         return all.contains(CpuFeature.AVX) ? "AVX" : all.contains(CpuFeature.SSE4_2) ? "SSE4_2" : "SSE2";
-    }
-
-    /**
-     * Returns NumPy's names of the features. Before version 2.4, NumPy had a name for each feature; since then, it has
-     * a name for each x86-64 level. See the page "Runtime dispatch" of its documentation.
-     */
-    private static String numPyNames(CpuFeatures withheld) {
-        Set<String> names = new TreeSet<>();
-        for (CpuFeature f : withheld.all()) {
-            if (f.level() == FIRST_VECTOR_LEVEL) {
-                names.addAll(List.of("AVX2", "FMA3", "X86_V3"));
-            }
-            if (f == CpuFeature.AVX || f == CpuFeature.XSAVE) {
-                names.addAll(List.of("AVX", "F16C"));
-            }
-            if (f.level() >= FIRST_VECTOR_LEVEL || f.word().startsWith("avx512")) {
-                names.addAll(List.of(
-                        "AVX512F AVX512CD AVX512_SKX AVX512_CLX AVX512_CNL AVX512_ICL AVX512_SPR X86_V4".split(" ")));
-            }
-        }
-        return String.join(",", names);
     }
 
     private static String openSslMask(CpuFeatures withheld) {

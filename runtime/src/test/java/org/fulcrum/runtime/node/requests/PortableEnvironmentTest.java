@@ -17,7 +17,7 @@ class PortableEnvironmentTest {
 
     private static Map<String, String> added(Map<String, String> present, String... withheld) {
         return ProcFs.parseEnvironment(String.join(
-                "\0", PortableEnvironment.variables(present, NODE_FEATURES, CpuFeatures.of(List.of(withheld)))));
+                "\0", PortableEnvironment.variables(present, NODE_FEATURES, CpuFeatures.of(List.of(withheld)), 124)));
     }
 
     @Test
@@ -28,11 +28,22 @@ class PortableEnvironmentTest {
                         "GLIBC_TUNABLES", "glibc.cpu.hwcaps=-AVX2,-FMA",
                         "OPENBLAS_CORETYPE", "Sandybridge",
                         "MKL_ENABLE_INSTRUCTIONS", "AVX",
-                        "NPY_DISABLE_CPU_FEATURES",
-                                "AVX2,AVX512CD,AVX512F,AVX512_CLX,AVX512_CNL,AVX512_ICL,AVX512_SKX,AVX512_SPR,FMA3,"
-                                        + "X86_V3,X86_V4",
+                        "NPY_DISABLE_CPU_FEATURES", "FMA3,AVX2",
                         "OPENSSL_ia32cap", "~0x100000000000:~0x20"),
                 added(Map.of(), "avx2", "fma"));
+    }
+
+    @Test
+    void eachNumPyGetsOnlyNamesThatItKnows() {
+        CpuFeatures withoutAvx2 = NODE_FEATURES.without(CpuFeatures.of(List.of("avx2")));
+        String enable = "NPY_ENABLE_CPU_FEATURES";
+        assertEquals(
+                Map.of(enable, "SSSE3,SSE41,POPCNT,SSE42,AVX,F16C,FMA3,"),
+                NumPyVariable.of(Map.of(), NODE_FEATURES, withoutAvx2, 126));
+        CpuFeatures withAvx512 = NODE_FEATURES.or(CpuFeatures.of(List.of("avx512f")));
+        assertEquals(Map.of(enable, "X86_V3,"), NumPyVariable.of(Map.of(), withAvx512, NODE_FEATURES, 204));
+        assertEquals(Map.of(enable, ","), NumPyVariable.of(Map.of(), withAvx512, NODE_FEATURES, 0));
+        assertEquals(Map.of(), NumPyVariable.of(Map.of(enable, "AVX"), withAvx512, NODE_FEATURES, 124));
     }
 
     @Test
