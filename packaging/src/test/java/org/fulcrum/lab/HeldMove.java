@@ -13,14 +13,14 @@ import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.move.FaultPoint;
 
 /** A move of a program whose home is n1. The move waits at a fault point until the test finishes it. */
-final class HeldMove {
+public final class HeldMove {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Path heldFile;
     private final CompletableFuture<JsonObject> result;
 
     /** Starts the move, and returns when it has reached the point. */
-    HeldMove(Lab lab, int pid, String target, FaultPoint point) {
+    public HeldMove(Lab lab, int pid, String target, FaultPoint point) {
         LabNode home = LabNode.of(lab, "n1");
         NodeRuntime runtime = new NodeRuntime(lab, "n1");
         heldFile = runtime.heldFile();
@@ -34,9 +34,13 @@ final class HeldMove {
 
     /** Lets the move continue, and checks that it succeeds. */
     void finish() throws IOException {
-        Files.delete(heldFile);
-        JsonObject answer =
-                result.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+        JsonObject answer = resume();
         assertEquals("moved", answer.get("outcome").getAsString(), answer::toString);
+    }
+
+    /** Lets the move continue, and returns its result. */
+    public JsonObject resume() throws IOException {
+        Files.delete(heldFile);
+        return result.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 }

@@ -71,7 +71,11 @@ final class FaultScene {
 
     /** Starts a program and moves it to the node where the tested move begins. */
     Counter startAtSource() throws IOException {
-        Counter counter = Counter.withMemory(lab, SMALL_BYTES);
+        return moveToSource(Counter.withMemory(lab, SMALL_BYTES));
+    }
+
+    /** Moves a program to the node where the tested move begins. */
+    Counter moveToSource(Counter counter) throws IOException {
         counter.assertCounts();
         if (!source.equals(Counter.HOME)) {
             counter.moveTo(source);

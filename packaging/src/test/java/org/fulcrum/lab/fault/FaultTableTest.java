@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("runtime.core.residency")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FaultTableTest {
-    private static final int EXPECTED_CELLS = 137;
+    private static final int EXPECTED_CELLS = 139;
     private static final int SIGNALS = 15_000;
     private static final int LABS = TestRun.quickOrFull(3, 4);
 

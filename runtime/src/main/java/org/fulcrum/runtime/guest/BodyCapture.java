@@ -11,6 +11,7 @@ import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.SleepTimes;
 import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
@@ -28,9 +29,9 @@ final class BodyCapture {
     private final GuestBodies host;
     private final HostedBody residency;
     private final AtomicReference<@Nullable FrameStream> pages = new AtomicReference<>();
-    private volatile @Nullable CapturedProcess lastCapture;
+    private volatile @Nullable PageRuns changedPages;
+    private volatile int slots;
     private volatile boolean stopped;
-    private volatile boolean capturedSinceStop;
 
     BodyCapture(GuestBodies host, HostedBody residency) {
         this.host = host;
@@ -38,11 +39,10 @@ final class BodyCapture {
     }
 
     /**
-     * Stores the image from which the body was built. The next image gets the same number of scratch slots, which are
-     * the memory areas of the deputy's mirrors.
+     * Sets the number of scratch slots for the next image. These slots are the memory areas of the deputy's mirrors.
      */
-    void storeBuiltImage(CapturedProcess image) {
-        lastCapture = image;
+    void setSlots(int count) {
+        slots = count;
     }
 
     /**
@@ -65,11 +65,12 @@ final class BodyCapture {
             throw new IOException("the process ended");
         }
         pendingCalls.startNanos().forEach(sleeps::setWaitStart);
-        CapturedProcess previous = lastCapture;
+        host.reached(HostFaultPoint.SOURCE_STOPPED);
         GuestMail mail = session.mail();
-        int slots = previous == null ? 0 : previous.image().scratchSlots();
+
         var image = mail.imageForMove(
                 body.capture(slots, sleeps, pendingCalls.takeInterruptedTransfers(), pendingCalls.socketTimeouts()));
+        host.reached(HostFaultPoint.SOURCE_CAPTURED);
         mail.seal(); // must precede the page scan: senders no longer write to a sealed mailbox
         Map<Vma, Long> wholeMappings = MissingFiles.wholeMappings(body.localPid(), image.mappings(), missing);
         CapturedProcess capture = new CapturedProcess(
@@ -77,8 +78,7 @@ final class BodyCapture {
                 body.changedPages(image, wholeMappings),
                 List.copyOf(wholeMappings.keySet()),
                 session.usage().usageForMove());
-        lastCapture = capture;
-        capturedSinceStop = true;
+        changedPages = capture.pageRuns();
         command.answer(Frames.IMAGE, ImageCodec.capturedProcess(capture));
     }
 
@@ -89,6 +89,7 @@ final class BodyCapture {
         if (residency.state() == HostedBody.State.ENDED) {
             closePages();
         }
+        host.reached(HostFaultPoint.SOURCE_CONNECTED);
         command.answer(Frames.PAGES_CONNECTED, new byte[0]);
     }
 
@@ -102,13 +103,14 @@ final class BodyCapture {
 
     /** Sends the captured memory pages to the target node. */
     void sendPages(CommandQueue.HomeCommand command, Body body) throws IOException {
-        CapturedProcess capture = lastCapture;
+        PageRuns runs = changedPages;
         try (FrameStream target = pages.getAndSet(null)) {
-            if (capture == null || target == null) {
+            if (runs == null || target == null) {
                 throw new IOException("the process is not captured, or the target node is not connected");
             }
-            body.send(target.socket(), capture.pageRuns(), done -> {});
+            body.send(target.socket(), runs, done -> {});
         }
+        host.reached(HostFaultPoint.SOURCE_SENT);
         command.answer(Frames.PAGES_SENT, new byte[0]);
     }
 
@@ -118,16 +120,15 @@ final class BodyCapture {
      * @param stops number of stop commands that the body had received when this command arrived
      */
     synchronized void thaw(CommandQueue.HomeCommand command, Body body, Session session, int stops) throws IOException {
+        host.reached(HostFaultPoint.SOURCE_THAWING);
         closePages();
-        CapturedProcess capture = lastCapture;
+        changedPages = null;
         residency.thaw(stops); // must precede the resume: the threads may make calls immediately
         if (stopped) {
             session.mail().unseal();
-            if (capture != null && capturedSinceStop) {
-                body.restore(capture.image());
-                body.tracer().run(() -> session.tracing().noteCallsInProgress(capture.image()));
-            }
-            capturedSinceStop = false;
+            body.restore()
+                    .ifPresent(
+                            image -> body.tracer().run(() -> session.tracing().noteCallsInProgress(image)));
             stopped = false;
             body.tracer().run(session.tracing()::thaw);
         }

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -13,8 +14,11 @@ import org.fulcrum.runtime.linux.Clocks;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.HostUsers;
 import org.fulcrum.runtime.linux.Notifications;
+import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.UserFiles;
 import org.fulcrum.runtime.linux.Vessel;
+import org.fulcrum.runtime.linux.measure.NodeMemory;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
@@ -36,8 +40,9 @@ final class BodyConstruction {
     private final GuestBodies host;
     private final CommandQueue commands;
     private final String reattachToken;
-    private final CompletableFuture<FrameStream> pagesStream = new CompletableFuture<>();
+    private volatile CompletableFuture<FrameStream> pagesStream = new CompletableFuture<>();
     private final AdmittedGuest admitted;
+    private final MemoryPromises.Promise promise;
     private final BodyFiles files = new BodyFiles();
     private volatile @Nullable GuestGroup group;
     private volatile @Nullable UserFiles userFiles;
@@ -46,13 +51,21 @@ final class BodyConstruction {
     private volatile OptionalLong rawLeadNanos = OptionalLong.empty();
     private volatile long clocksSetNanos;
     private volatile long epoch;
+    private volatile OptionalLong arrivedNanos = OptionalLong.empty();
+    private int killAdjustment;
 
     /**
      * Creates an instance for a guest that has just connected.
      *
      * @param reattachToken token with which a restarted home node can reconnect
      */
-    BodyConstruction(GuestBodies host, AdmittedGuest admitted, CommandQueue commands, String reattachToken) {
+    BodyConstruction(
+            GuestBodies host,
+            AdmittedGuest admitted,
+            MemoryPromises.Promise promise,
+            CommandQueue commands,
+            String reattachToken) {
+        this.promise = promise;
         this.host = host;
         this.admitted = admitted;
         this.commands = commands;
@@ -107,8 +120,9 @@ final class BodyConstruction {
     void prepare(CommandQueue.HomeCommand command, Wire.Prepare p) throws IOException {
         try {
             createBody(p);
-        } catch (IOException | RuntimeException e) {
-            commands.reportFailure(command, "creating the body: " + e.getMessage());
+            host.reached(HostFaultPoint.TARGET_CREATED);
+        } catch (IOException | RuntimeException | Error e) {
+            commands.reportFailure(command, "creating the body: " + Failures.describe(e));
             return;
         }
         List<String> missing = p.files().stream()
@@ -152,6 +166,7 @@ final class BodyConstruction {
                         users.forBody(user),
                         newGroup.directories()),
                 new VdsoImage(p.vdso()));
+        promise.takenBy(localPid());
     }
 
     /** Returns the image with the mailbox that the body has on this node. */
@@ -163,21 +178,62 @@ final class BodyConstruction {
     /** Lays out the memory of the body, receives the pages and creates the threads. */
     Notifications build(CommandQueue.HomeCommand command, CapturedProcess image) throws IOException {
         Body b = body();
+        admitPages(image.pageRuns().bytes());
         // Each thread needs a slot in the deputy, so the program cannot have more threads while it is away.
         Objects.requireNonNull(group).limitThreads(image.image().scratchSlots());
         try (files) {
             b.layOut(image.image(), image.pageRuns(), image.wholeMappings(), files);
         }
+        host.reached(HostFaultPoint.TARGET_LAID_OUT);
         command.answer(Frames.LAID_OUT, new byte[0]);
         try (FrameStream source =
                 CommandQueue.await(pagesStream, PAGES_TIMEOUT_MILLIS, "the memory pages did not arrive")) {
             b.receive(source.socket(), image.pageRuns(), done -> {});
         }
+        pagesStream = new CompletableFuture<>(); // frees the buffers of the stream
+        host.reached(HostFaultPoint.TARGET_RECEIVED);
         return b.complete(image.image(), image.usage(), mail().hasMailbox(), rawLeadNanos);
+    }
+
+    /** Raises the promise if the program has grown since the home node last knew its size. */
+    private void admitPages(long bytes) throws IOException {
+        if (!promise.raise(bytes, () -> NodeMemory.availableBytes() - GuestBodies.SPARE_BYTES)) {
+            throw new IOException(String.format(
+                    Locale.ROOT, "the program now has %.0f MB, and this node has too little free memory", bytes / 1e6));
+        }
+        Objects.requireNonNull(group).admit(bytes);
+    }
+
+    /** Ends the promise of memory, because the body has its pages and runs. */
+    void markArrived() {
+        promise.close();
+        arrivedNanos = OptionalLong.of(System.nanoTime());
+    }
+
+    /**
+     * Adapts the memory limit and the kill order of the body. Must always be called on the same thread.
+     *
+     * @param always whether to check the kill order even if the memory of the group has not changed
+     */
+    void adaptTo(GuestUpkeep.Memory memory, boolean always) {
+        GuestGroup g = group;
+        boolean changed = g != null && g.update(memory.freeBytes());
+        OptionalLong arrived = arrivedNanos;
+        if (arrived.isPresent() && (changed || always || killAdjustment == 0)) {
+            KillOrder.Stage stage = System.nanoTime() - arrived.getAsLong() < KillOrder.NEWCOMER_NANOS
+                    ? KillOrder.Stage.NEWCOMER
+                    : KillOrder.Stage.SETTLED;
+            int next = KillOrder.adjustment(stage, ProcFs.privateBytes(localPid()), memory.totalBytes());
+            if (next != killAdjustment) {
+                KillOrder.set(localPid(), next);
+                killAdjustment = next;
+            }
+        }
     }
 
     /** Ends the process of the body and removes its control group and its mailbox. */
     void closeBody() {
+        promise.close();
         Body b = body;
         if (b != null) {
             b.close();
@@ -194,11 +250,8 @@ final class BodyConstruction {
         }
     }
 
-    /** Closes the stream of the memory pages, if it is open. */
+    /** Closes the stream of the memory pages, now or when it opens. */
     void closePages() {
-        FrameStream open = pagesStream.getNow(null);
-        if (open != null) {
-            open.close();
-        }
+        CompletableFuture<?> unusedClosing = pagesStream.thenAccept(FrameStream::close);
     }
 }

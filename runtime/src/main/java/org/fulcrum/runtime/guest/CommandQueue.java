@@ -1,13 +1,17 @@
 package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.Wire;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +24,8 @@ final class CommandQueue {
     private static final Logger LOG = LoggerFactory.getLogger(CommandQueue.class);
 
     private final GuestBody guest;
-    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private boolean working;
 
     /**
      * A command of the home node. Its answer is sent over the same stream with the same number, because a restarted
@@ -46,7 +51,27 @@ final class CommandQueue {
 
     /** Executes a command after all earlier commands. If the command fails, reports the failure to the home node. */
     synchronized void enqueue(String name, HomeCommand command, Job job) {
-        last = last.thenRunAsync(() -> attempt(name, command, job), task -> startThread(name, task));
+        waiting.add(() -> attempt(name, command, job));
+        try {
+            if (!working) {
+                startThread("commands", this::work);
+                working = true;
+            }
+        } catch (OutOfMemoryError noThread) {
+            waiting.clear();
+            reportFailure(command, name + ": " + Failures.describe(noThread));
+        }
+    }
+
+    private void work() {
+        for (Runnable next = takeNext(); next != null; next = takeNext()) {
+            next.run();
+        }
+    }
+
+    private synchronized @Nullable Runnable takeNext() {
+        working = !waiting.isEmpty();
+        return waiting.poll();
     }
 
     /**
@@ -61,12 +86,13 @@ final class CommandQueue {
         Thread.ofPlatform().daemon().name(name + " " + guest.key()).start(task);
     }
 
-    private void attempt(String name, HomeCommand command, Job job) {
+    /** Executes a command on the caller's thread. If the command fails, reports the failure to the home node. */
+    void attempt(String name, HomeCommand command, Job job) {
         try {
             job.run();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             LOG.debug("{} of {} failed", name, guest.key(), e);
-            reportFailure(command, name + ": " + e.getMessage());
+            reportFailure(command, name + ": " + Failures.describe(e));
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.Frames;
@@ -25,18 +26,28 @@ public final class GuestBodies implements AutoCloseable {
     private final FileHashes hashes;
     private final Path vesselProgram;
     private final Mailboxes mailboxes;
+    private final Consumer<HostFaultPoint> faults;
     private final Runnable onChange;
     private final GuestGroups groups = new GuestGroups();
     private final Set<GuestBody> guests = ConcurrentHashMap.newKeySet();
+    private final MemoryPromises promises = new MemoryPromises(System::nanoTime, ProcFs::privateBytes);
+    private final GuestUpkeep upkeep = new GuestUpkeep(guests, promises);
 
     /**
      * Creates a host without bodies.
      *
      * @param vesselProgram program that runs as the vessel, the empty process in which a body is built
+     * @param faults called at each point at which tests can make something fail
      * @param onChange called when a body starts to run or ends
      */
     public GuestBodies(
-            StreamServer server, FileHashes hashes, Path vesselProgram, Mailboxes mailboxes, Runnable onChange) {
+            StreamServer server,
+            FileHashes hashes,
+            Path vesselProgram,
+            Mailboxes mailboxes,
+            Consumer<HostFaultPoint> faults,
+            Runnable onChange) {
+        this.faults = faults;
         this.server = server;
         this.hashes = hashes;
         this.vesselProgram = vesselProgram;
@@ -45,19 +56,42 @@ public final class GuestBodies implements AutoCloseable {
     }
 
     /**
-     * Returns a token with which one process can arrive on this node. Only its home node can use the token.
+     * Returns a token with which one process can arrive on this node. Only its home node can use the token. The memory
+     * of the process is promised until its move ends or the token expires.
      *
      * @param lifeMillis lifetime of the token in milliseconds
      */
     public String expectGuest(AdmittedGuest admitted, long lifeMillis) {
         Identity home = Identity.node(admitted.site(), admitted.key().home());
-        return server.issueToken(Frames.PURPOSE_HOST, home, lifeMillis, stream -> admit(admitted, stream));
+        MemoryPromises.Promise promise = promises.offer(admitted.bytes(), lifeMillis);
+        return server.issueToken(Frames.PURPOSE_HOST, home, lifeMillis, stream -> admit(admitted, promise, stream));
     }
 
-    private void admit(AdmittedGuest admitted, FrameStream stream) {
-        GuestBody guest = new GuestBody(this, admitted, stream);
+    private void admit(AdmittedGuest admitted, MemoryPromises.Promise promise, FrameStream stream) {
+        GuestBody guest = new GuestBody(this, admitted, promise, stream);
+        promise.confirm();
         guests.add(guest);
+        try {
+            upkeep.start();
+        } catch (OutOfMemoryError noThread) {
+            guest.close();
+            throw noThread;
+        }
         guest.serve();
+    }
+
+    /** Returns the number of bodies, including those that are being built or expected. */
+    public int count() {
+        return guests.size() + promises.offerCount();
+    }
+
+    /** Returns the memory that is promised to arriving programs. */
+    public MemoryPromises promises() {
+        return promises;
+    }
+
+    void reached(HostFaultPoint point) {
+        faults.accept(point);
     }
 
     /**
@@ -139,6 +173,7 @@ public final class GuestBodies implements AutoCloseable {
 
     @Override
     public void close() {
+        upkeep.close();
         guests.forEach(GuestBody::close);
     }
 }

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.HostedBody;
@@ -38,13 +39,13 @@ public final class GuestBody {
     private final CallMeter meter = new CallMeter();
     private final HostedBody residency = new HostedBody();
     private final CommandQueue commands = new CommandQueue(this);
-    private boolean receivesCalls;
+    private volatile @Nullable NotificationLoop loop;
 
-    GuestBody(GuestBodies host, AdmittedGuest admitted, FrameStream stream) {
+    GuestBody(GuestBodies host, AdmittedGuest admitted, MemoryPromises.Promise promise, FrameStream stream) {
         this.host = host;
         home = new HomeLine(this, residency, host, stream);
         exitReport = new ExitReport(home);
-        construction = new BodyConstruction(host, admitted, commands, home.token());
+        construction = new BodyConstruction(host, admitted, promise, commands, home.token());
         capture = new BodyCapture(host, residency);
     }
 
@@ -89,7 +90,10 @@ public final class GuestBody {
                 CapturedProcess image = ImageCodec.capturedProcess(stream.reader());
                 commands.enqueue("rebuild", command, () -> rebuild(command, image));
             }
-            case Frames.RUN -> startBody(command, Wire.limits(stream.reader()));
+            case Frames.RUN -> {
+                List<Long> limits = Wire.limits(stream.reader());
+                commands.attempt("start", command, () -> startBody(command, limits));
+            }
             case Frames.STOP -> {
                 List<String> missing = Wire.texts(stream.reader());
                 if (residency.stop(connectionNumber)) {
@@ -143,8 +147,23 @@ public final class GuestBody {
     private void rebuild(CommandQueue.HomeCommand command, CapturedProcess sent) throws IOException {
         Body b = body();
         CapturedProcess image = construction.localImage(sent);
-        capture.storeBuiltImage(image);
+        capture.setSlots(image.image().scratchSlots());
         Notifications notifications = construction.build(command, image);
+        try {
+            prepareToRun(b, notifications, image);
+        } catch (IOException | RuntimeException | Error e) {
+            if (loop == null) {
+                b.close(); // must come first: without a receiver, the calls of the body would fail
+                notifications.close();
+            }
+            throw e;
+        }
+        command.answer(Frames.READY, new byte[0]);
+    }
+
+    /** Creates everything that the running body needs, so that nothing can fail after the commit. */
+    private void prepareToRun(Body b, Notifications notifications, CapturedProcess image) throws IOException {
+        host.reached(HostFaultPoint.TARGET_COMPLETE);
         b.tracer()
                 .run(() -> b.process()
                         .threads()
@@ -161,15 +180,16 @@ public final class GuestBody {
                 meter,
                 exitReport);
         startSession(Session.create(
-                context, commands, construction.mail(), image.image(), sent.usage(), construction.userFiles()));
-        command.answer(Frames.READY, new byte[0]);
+                context, commands, construction.mail(), image.image(), image.usage(), construction.userFiles()));
     }
 
     private synchronized void startSession(Session s) throws IOException {
         if (!residency.markBuilt()) {
-            s.closeReceivers();
             throw new IOException("the body has ended");
         }
+        NotificationLoop calls = new NotificationLoop(s, this::close);
+        calls.start();
+        loop = calls;
         session = s;
     }
 
@@ -185,22 +205,15 @@ public final class GuestBody {
             body().shortenWaits();
             s.tracing().run();
             residency.run();
+            s.mail().makeAvailable();
+            s.timers().startChecking();
+            host.reached(HostFaultPoint.TARGET_STARTED);
             command.answer(Frames.RUNNING, new byte[0]);
             return s;
         });
-        s.mail().makeAvailable();
-        // Start only now: the home node accepts no calls before it has received RUNNING.
-        startNotificationLoop(s);
+        Objects.requireNonNull(loop).open(); // the home node accepts no calls before it has received RUNNING
+        construction.markArrived();
         host.reportChange();
-    }
-
-    private synchronized void startNotificationLoop(Session s) {
-        if (residency.state() == HostedBody.State.ENDED) {
-            return;
-        }
-        receivesCalls = true;
-        new NotificationLoop(s, this::close).start();
-        s.timers().startChecking();
     }
 
     /** Repeats all information that the home node may have missed before it reconnected. */
@@ -215,10 +228,25 @@ public final class GuestBody {
                 LOG.debug("pending call of guest {} not sent again: {}", key(), e.getMessage());
             }
         });
+        marshal.close();
         s.signals().cancelSignalledCalls(); // signals may have arrived while the home node could not cancel calls
         home.requests().repeat();
         exitReport.repeat();
         body().tracer().post(s.tracing()::repeatMirrorRequests);
+    }
+
+    /**
+     * Adapts the limits of the body to the memory of the node.
+     *
+     * @param cleansUp whether buffers that have grown shrink again
+     */
+    void keepUp(GuestUpkeep.Memory memory, boolean cleansUp) {
+        construction.adaptTo(memory, cleansUp);
+        NotificationLoop calls = loop;
+        if (cleansUp && calls != null) {
+            calls.shrinkBuffers();
+            home.reader().shrinkBuffers();
+        }
     }
 
     boolean isRunning() {
@@ -258,9 +286,9 @@ public final class GuestBody {
         exitReport.cancel();
         home.close();
         construction.closeBody();
-        Session s = session;
-        if (s != null && !receivesCalls) {
-            s.closeReceivers();
+        NotificationLoop calls = loop;
+        if (calls != null) {
+            calls.open(); // the loop finds that the body is gone, and closes its descriptors
         }
         construction.closePages();
         capture.closePages();

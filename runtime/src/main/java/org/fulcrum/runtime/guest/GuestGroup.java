@@ -4,17 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.KernelFiles;
 import org.fulcrum.runtime.linux.KernelText;
 import org.fulcrum.runtime.linux.measure.NodeMemory;
 import org.fulcrum.runtime.log.LogEvent;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +19,6 @@ import org.slf4j.LoggerFactory;
  */
 final class GuestGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GuestGroup.class);
-    private static final long UPDATE_INTERVAL_MILLIS = 500;
 
     /** Memory for page tables, kernel stacks and growth on a full node, in bytes. */
     private static final long MARGIN_BYTES = 32L << 20;
@@ -33,13 +27,16 @@ final class GuestGroup implements AutoCloseable {
     private static final int EXTRA_TASKS = 64;
 
     private static final int MAX_THREADS = 16_384;
-    private static final ScheduledExecutorService UPDATES = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("guest limits").factory());
+    /** Divisor for the part of a guest's headroom by which its limit may be out of date: 1/16. */
+    private static final int TOLERANCE_DIVISOR = 16;
 
     private final List<Path> directories;
-    private final long admittedBytes;
+    private List<Path> usageFiles = List.of();
+    private long admittedBytes;
     private long limitBytes;
-    private @Nullable Future<?> updates;
+    private long chargedBytes;
+    private long cacheBytes;
+    private boolean closed;
 
     private GuestGroup(List<Path> directories, long admittedBytes) {
         this.directories = directories;
@@ -62,9 +59,8 @@ final class GuestGroup implements AutoCloseable {
         for (Path directory : directories) {
             Files.createDirectories(directory);
         }
-        limitMemory();
-        updates = UPDATES.scheduleWithFixedDelay(
-                this::update, UPDATE_INTERVAL_MILLIS, UPDATE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        usageFiles = files("memory.current", "memory.usage_in_bytes").toList();
+        limitMemory(NodeMemory.availableBytes());
     }
 
     List<Path> directories() {
@@ -76,24 +72,48 @@ final class GuestGroup implements AutoCloseable {
         write(Math.clamp(threads, 1, MAX_THREADS) + EXTRA_TASKS, "pids.max");
     }
 
-    private synchronized void update() {
-        try {
-            limitMemory();
-        } catch (IOException e) {
-            LOG.debug("memory limit of {} not changed, retrying: {}", directories, e.getMessage());
+    /** Raises the memory that the guest gets in any case, in bytes. */
+    synchronized void admit(long bytes) throws IOException {
+        if (bytes > admittedBytes) {
+            admittedBytes = bytes;
+            limitMemory(NodeMemory.availableBytes());
         }
     }
 
-    private void limitMemory() throws IOException {
-        // The free memory is read first. Otherwise, the growth between the two readings would lower the limit.
-        long freeBytes = NodeMemory.availableBytes();
-        long usedBytes = read("memory.current", "memory.usage_in_bytes")
-                        .mapToLong(text -> KernelText.number(text).orElse(0))
-                        .sum()
-                - field("inactive_file", "memory.stat");
+    /**
+     * Adapts the memory limit. Returns whether the guest's memory has changed since the last time.
+     *
+     * @param freeBytes free memory of the node, read before this call; otherwise, growth would lower the limit
+     */
+    synchronized boolean update(long freeBytes) {
+        long before = chargedBytes;
+        try {
+            if (!closed) {
+                limitMemory(freeBytes);
+            }
+        } catch (IOException e) {
+            LOG.debug("memory limit of {} not changed, retrying: {}", directories, e.getMessage());
+        }
+        return chargedBytes != before;
+    }
+
+    private void limitMemory(long freeBytes) throws IOException {
+        long charged = 0;
+        for (Path file : usageFiles) {
+            charged += KernelText.number(KernelFiles.read(file)).orElse(0);
+        }
+        if (charged != chargedBytes) {
+            chargedBytes = charged;
+            cacheBytes = field("inactive_file", "memory.stat");
+        }
+        long usedBytes = charged - cacheBytes;
         long next = nextLimit(admittedBytes, limitBytes, usedBytes, freeBytes);
-        write(next, "memory.max", "memory.limit_in_bytes");
-        limitBytes = next;
+        // The free memory of a node changes all the time, and a write is expensive for hundreds of guests.
+        if (Math.abs(next - limitBytes) > (next - usedBytes) / TOLERANCE_DIVISOR
+                || limitBytes < admittedBytes + MARGIN_BYTES) {
+            write(next, "memory.max", "memory.limit_in_bytes");
+            limitBytes = next;
+        }
     }
 
     /**
@@ -152,9 +172,7 @@ final class GuestGroup implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        if (updates != null) {
-            updates.cancel(false);
-        }
+        closed = true;
         directories.forEach(GuestGroup::remove);
     }
 }

@@ -7,6 +7,7 @@ import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.Wire;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ final class HomeLine {
     }
 
     private StreamReader reader(FrameStream source, long connectionNumber) {
+        source.limit(ImageCodec.MAX_BYTES);
         return new StreamReader(source, () -> guest.handleFrame(source, connectionNumber));
     }
 
@@ -79,7 +81,7 @@ final class HomeLine {
             sourceReader.run();
         } catch (IOException e) {
             cause = String.valueOf(e.getMessage());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.warn(
                     LogEvent.INTERNAL_ERROR,
                     "handling a frame of guest {} failed, closing its connection",

@@ -66,7 +66,7 @@ final class NestedCalls {
 
     private final RequestFrame frame;
     private final Vectors vectors;
-    private final NativeMemory headers = new NativeMemory((long) MAX_MESSAGES * MMSGHDR_BYTES);
+    private NativeMemory headers = new NativeMemory(4L * MMSGHDR_BYTES);
     private final NativeMemory iovec = new NativeMemory(2 * VECTOR_BYTES);
     private final NativeMemory sizeField = new NativeMemory(Long.BYTES);
     private long carriedBytes;
@@ -90,6 +90,9 @@ final class NestedCalls {
         int count = (int) Math.min(frame.arguments()[2] & 0xffff_ffffL, MAX_MESSAGES);
         if (count == 0) {
             return 0;
+        }
+        if (headers.size() < (long) count * MMSGHDR_BYTES) {
+            headers = new NativeMemory((long) count * MMSGHDR_BYTES);
         }
         long failed = frame.peek(frame.arguments()[1], headers, (long) count * MMSGHDR_BYTES);
         return failed < 0 ? failed : messages(way, count, MMSGHDR_BYTES);

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.ReentrantLock;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SyscallRule;
 import org.fulcrum.runtime.abi.SyscallTable;
@@ -32,6 +34,8 @@ final class NotificationLoop {
     private final GuestTimers timers;
     private final MemoryCalls memoryCalls;
     private final FileMappings fileMappings;
+    private final Semaphore opened = new Semaphore(0);
+    private final ReentrantLock callLock = new ReentrantLock();
     private final long[] arguments = new long[6];
 
     /**
@@ -58,23 +62,52 @@ final class NotificationLoop {
         marshal = new CallMarshal(localPid, context.key().pid());
     }
 
-    /** Starts the thread. The thread closes the notifications when the body has ended. */
+    /**
+     * Starts the thread, which takes calls only after {@link #open}. The thread closes the notifications when the body
+     * has ended.
+     */
     void start() {
         Thread.ofPlatform().daemon().name("calls " + context.key()).start(this::run);
     }
 
+    /** Lets the thread take calls. */
+    void open() {
+        opened.release();
+    }
+
+    /** Frees the memory of large calls, unless a call is being handled. Callable from any thread. */
+    void shrinkBuffers() {
+        if (callLock.tryLock()) {
+            try {
+                marshal.frame().shrink();
+            } finally {
+                callLock.unlock();
+            }
+        }
+    }
+
+    private void takeCall() throws IOException {
+        callLock.lock();
+        try {
+            handleCall();
+            signals.deliverHeldSignals(notifications.tid());
+        } finally {
+            callLock.unlock();
+        }
+    }
+
     private void run() {
         boolean reported = false;
+        opened.acquireUninterruptibly();
         try {
             while (notifications.receive()) {
-                handleCall();
-                signals.deliverHeldSignals(notifications.tid());
+                takeCall();
             }
             // No thread of the body is left. The home node must receive the exit status before the stream closes.
             reported = context.exitReport().await();
         } catch (IOException e) {
             LOG.debug("cannot send calls of guest {} to its home node: {}", context.key(), e.getMessage());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.warn(LogEvent.GUEST_KILLED, "notification loop of guest {} failed, ending its body", context.key(), e);
         } finally {
             if (!reported) {

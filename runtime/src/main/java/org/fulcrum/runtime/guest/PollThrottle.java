@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.guest;
 
 import org.fulcrum.runtime.linux.Epoll;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pauses a thread that polls continuously and finds nothing ready. Such a thread and the thread that answers it wake
@@ -29,7 +30,11 @@ final class PollThrottle implements AutoCloseable {
      */
     static final long MAX_GAP_NANOS = 50_000;
 
-    private final Epoll epoll = new Epoll();
+    private final int calls;
+
+    /** Created at the first pause, because most programs never need its descriptors. */
+    private volatile @Nullable Epoll epoll;
+
     private int emptyPollCount;
     private long lastAnswerNanos;
 
@@ -39,7 +44,7 @@ final class PollThrottle implements AutoCloseable {
      * @param calls descriptor on which the body's calls arrive
      */
     PollThrottle(int calls) {
-        epoll.add(calls);
+        this.calls = calls;
     }
 
     /** Counts a poll without a result. Returns whether a pause is due. */
@@ -55,9 +60,15 @@ final class PollThrottle implements AutoCloseable {
 
     /** Pauses for at most {@value #MAX_PAUSE_MILLIS} ms. */
     void pause() {
-        int ready = epoll.await(MAX_PAUSE_MILLIS);
+        Epoll waiting = epoll;
+        if (waiting == null) {
+            waiting = new Epoll();
+            waiting.add(calls);
+            epoll = waiting;
+        }
+        int ready = waiting.await(MAX_PAUSE_MILLIS);
         for (int i = 0; i < ready; i++) {
-            epoll.isWakeUp(epoll.readyDescriptor(i));
+            waiting.isWakeUp(waiting.readyDescriptor(i));
         }
     }
 
@@ -68,11 +79,17 @@ final class PollThrottle implements AutoCloseable {
 
     /** Ends a pause, because a descriptor may be ready now. */
     void wake() {
-        epoll.wake();
+        Epoll waiting = epoll;
+        if (waiting != null) {
+            waiting.wake();
+        }
     }
 
     @Override
     public void close() {
-        epoll.close();
+        Epoll waiting = epoll;
+        if (waiting != null) {
+            waiting.close();
+        }
     }
 }

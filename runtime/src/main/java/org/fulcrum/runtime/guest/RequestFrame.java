@@ -18,7 +18,7 @@ final class RequestFrame {
     private static final int PATH_MAX = 4096;
     private static final int PAGE = 4096;
     private static final int MSG_TRUNC = 0x20;
-    private static final int INITIAL_BYTES = 64 << 10;
+    private static final int INITIAL_BYTES = 2 * PATH_MAX;
 
     private final ProgramMemory memory;
     private final long[] arguments = new long[6];
@@ -41,6 +41,12 @@ final class RequestFrame {
     /** Creates a builder for the calls of the process that a query concerns. */
     RequestFrame(MappingQuery mappings) {
         memory = new ProgramMemory(mappings);
+    }
+
+    /** Frees the memory that large calls have needed. The finished frame is lost. */
+    void shrink() {
+        frame = frame.shrunkTo(INITIAL_BYTES);
+        input = input.shrunkTo(INITIAL_BYTES);
     }
 
     /** Starts the frame of a call with these six arguments. */

@@ -135,6 +135,7 @@ final class Results {
         large.handleResult(copied < 0 ? copied : part, flags);
         if (large.complete() || stopping) {
             answer(call, large.result(), stopping && large.interrupted());
+            large.frame().shrink();
         } else {
             // Send on another thread: this thread must continue to read, even if the home node does not read at the
             // moment.

@@ -71,10 +71,4 @@ record Session(
                 memoryCalls,
                 fileMappings);
     }
-
-    /** Closes the objects that receive calls. Must only be used if no thread receives calls, now or later. */
-    void closeReceivers() {
-        context.notifications().close();
-        emptyPolls.throttle().close();
-    }
 }

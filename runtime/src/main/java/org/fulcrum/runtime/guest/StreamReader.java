@@ -118,6 +118,17 @@ final class StreamReader {
         spin.adjust(nanos);
     }
 
+    /** Frees the memory of large frames, unless a thread is reading. Callable from any thread. */
+    void shrinkBuffers() {
+        if (readLock.tryLock()) {
+            try {
+                stream.shrinkBuffers();
+            } finally {
+                readLock.unlock();
+            }
+        }
+    }
+
     /** Makes {@link #run} return. */
     void end() {
         ended = true;

@@ -8,7 +8,7 @@ final class Vectors {
     private static final int VECTOR_BYTES = 16;
 
     private final RequestFrame frame;
-    private final NativeMemory raw = new NativeMemory((long) MAX_VECTORS * VECTOR_BYTES);
+    private NativeMemory raw = new NativeMemory(16L * VECTOR_BYTES);
     private long[] pieces = {};
 
     Vectors(RequestFrame frame) {
@@ -22,6 +22,9 @@ final class Vectors {
     long read(long address, long count) {
         if (count < 0 || count > MAX_VECTORS) {
             return CallMarshal.NEEDS_HOME;
+        }
+        if (raw.size() < count * VECTOR_BYTES) {
+            raw = new NativeMemory((long) MAX_VECTORS * VECTOR_BYTES);
         }
         long failed = frame.peek(address, raw, count * VECTOR_BYTES);
         if (failed < 0) {

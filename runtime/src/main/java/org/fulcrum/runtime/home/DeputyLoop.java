@@ -76,6 +76,7 @@ public final class DeputyLoop {
     private volatile boolean stopped;
     private boolean ended;
     private int switchCount;
+    private long callsAtShrink = -1;
 
     /** The objects that belong to one stream. */
     private record Link(FrameStream stream, Listener listener, CallService service) {}
@@ -221,6 +222,22 @@ public final class DeputyLoop {
         epoll.wake();
     }
 
+    /**
+     * Frees the memory that large calls have needed, if there were calls since the last time. Callable from one thread.
+     */
+    public void shrinkBuffers() {
+        long count = calls.get();
+        if (count != callsAtShrink) {
+            callsAtShrink = count;
+            tasks.add(() -> {
+                link.stream().shrinkBuffers();
+                link.service().mirrorCalls().shrinkBuffers();
+                store.shrink();
+            });
+            epoll.wake();
+        }
+    }
+
     /** Ends the loop and waits for its thread. The deputy continues to sleep. */
     public void stop() {
         stopped = true;
@@ -242,7 +259,7 @@ public final class DeputyLoop {
             while (!stopped) {
                 serveOneStream();
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             if (isDying()) {
                 LOG.debug(
                         "deputy {} was killed during an operation",

@@ -26,6 +26,7 @@ final class MirrorCalls {
     private static final long BUFFER_ALIGNMENT = 64;
     private static final int MSG_NOSIGNAL = 0x4000;
     private static final int MIN_PART_BYTES = 1 << 20;
+    private static final int STAGING_BYTES = 4096;
     private static final int GETALL = 13;
     private static final int IPC_STAT = 2;
     private static final int SEM_NSEMS = 80; // offset in struct semid64_ds
@@ -36,7 +37,7 @@ final class MirrorCalls {
     private final Map<Integer, MirrorCall> callsByTid = new HashMap<>();
     private final Map<Integer, MirrorCall> callsBySocket = new HashMap<>();
     private final NativeMemory word = new NativeMemory(8);
-    private NativeMemory staging = new NativeMemory(64 << 10);
+    private NativeMemory staging = new NativeMemory(STAGING_BYTES);
 
     /** A call that a mirror is executing. */
     private static final class MirrorCall {
@@ -190,7 +191,9 @@ final class MirrorCalls {
         long inEnd = 0;
         for (int i = 0; i < call.bufferCount(); i++) {
             if (call.isPointedFromBuffer(i)) {
-                staging.putLong(addresses[call.argumentOf(i)] - base + call.pointerOffset(i), addresses[i]);
+                long pointerAt = addresses[call.argumentOf(i)] - base + call.pointerOffset(i);
+                growStaging(pointerAt + Long.BYTES);
+                staging.putLong(pointerAt, addresses[i]);
             }
             if (call.isInput(i)) {
                 stage(call.inputAddress(i), addresses[i] - base, call.length(i));
@@ -201,10 +204,19 @@ final class MirrorCalls {
     }
 
     private void stage(long from, long at, int length) {
-        if (at + length > staging.size()) {
-            staging = staging.larger(at + length, Math.min(at, staging.size()));
-        }
+        growStaging(at + length);
         staging.copyFrom(at, from, length);
+    }
+
+    private void growStaging(long bytes) {
+        if (bytes > staging.size()) {
+            staging = staging.larger(bytes, staging.size());
+        }
+    }
+
+    /** Frees the memory that large calls have needed. */
+    void shrinkBuffers() {
+        staging = staging.shrunkTo(STAGING_BYTES);
     }
 
     /**

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.home;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
+import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.NativeMemory;
 
@@ -24,6 +25,7 @@ import org.fulcrum.runtime.linux.NativeMemory;
 public final class ResultStore implements AutoCloseable {
     static final long PLACE_BYTES = ParasiteLayout.SLOT_BYTES + 0x1_0000;
 
+    private static final int SMALL_RESULT_BYTES = 16 << 10;
     private static final int SEQUENCE = 0;
     private static final int STATE = 8;
     private static final int LENGTH = 16;
@@ -53,6 +55,7 @@ public final class ResultStore implements AutoCloseable {
     static final class Place {
         private final NativeMemory head;
         private final NativeMemory frame;
+        private long usedBytes;
 
         private Place(NativeMemory memory) {
             head = memory.part(0, FRAME);
@@ -91,7 +94,16 @@ public final class ResultStore implements AutoCloseable {
             return head.getLong(POSITION);
         }
 
+        private void shrink() {
+            long keptBytes = head.getLong(STATE) == DONE ? length() : 0;
+            if (usedBytes > keptBytes + SMALL_RESULT_BYTES) {
+                frame.removeFrom(keptBytes + FrameHeader.BYTES);
+                usedBytes = keptBytes;
+            }
+        }
+
         void markDone(int payloadBytes) {
+            usedBytes = Math.max(usedBytes, payloadBytes);
             head.putLong(LENGTH, payloadBytes);
             head.putLong(STATE, DONE);
         }
@@ -136,6 +148,15 @@ public final class ResultStore implements AutoCloseable {
             places[slot] = place;
         }
         return place;
+    }
+
+    /** Frees the pages of earlier large results. The stored results stay. No result may be under construction. */
+    void shrink() {
+        for (Place place : places) {
+            if (place != null) {
+                place.shrink();
+            }
+        }
     }
 
     /** Closes the file. */

@@ -20,7 +20,7 @@ import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.OpenMemory;
-import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ResourceUsage;
@@ -44,7 +44,7 @@ public final class Body implements AutoCloseable {
     private static final int FILTER_NEW_LISTENER = 1 << 3;
     private static final int FILTER_TSYNC_ESRCH = 1 << 4;
     private static final int FILTER_WAIT_KILLABLE_RECV = 1 << 5;
-    private static final int PR_SET_THP_DISABLE = 41;
+
     private static final int COURIER_BELOW_PID_MAX = 7;
 
     private final Vessel vessel;
@@ -59,11 +59,14 @@ public final class Body implements AutoCloseable {
     private @Nullable HomeVdso vdso;
     private @Nullable ArrivalSettings arrival;
 
+    /** The state from before a capture, as far as the capture has changed it. Confined to the tracer thread. */
+    private @Nullable ProcessImage undo;
+
     private Body(Vessel vessel, int pid, VdsoImage homeVdso) {
         this.homeVdso = homeVdso;
         this.vessel = vessel;
         this.pid = pid;
-        tracer = new Tracer("body " + pid);
+        tracer = Tracer.ofBody(pid, vessel.body());
         process = new TracedProcess(tracer.ptrace(), vessel.body(), pid);
         signals = new BodySignals(process);
     }
@@ -79,7 +82,7 @@ public final class Body implements AutoCloseable {
         try {
             body.tracer.run(body::seize);
             return body;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             body.close();
             throw e;
         }
@@ -116,12 +119,12 @@ public final class Body implements AutoCloseable {
     }
 
     /** Creates the memory mappings of the image in the body. */
-    public void layOut(ProcessImage image, List<PageRun> runs, List<Vma> missingFiles, BodyFiles files) {
+    public void layOut(ProcessImage image, PageRuns runs, List<Vma> missingFiles, BodyFiles files) {
         tracer.run(() -> {
             process.injectInVdso();
             process.createScratch(image.scratchBase(), SignalRequeue.requiredSlots(image));
             if (!image.settings().hugePages()) { // must come before the body has memory: existing huge pages would stay
-                process.callOrThrow(pid, "PR_SET_THP_DISABLE", Nr.PRCTL, PR_SET_THP_DISABLE, 1, 0, 0, 0);
+                HugePages.disable(process);
             }
             ThreadRebuild.unregisterSequence(process, pid);
             HomeVdso bodyVdso = new HomeVdso(process, homeVdso, image.mappings());
@@ -133,12 +136,12 @@ public final class Body implements AutoCloseable {
     }
 
     /** Receives pages over a socket of this runtime. The body gets a copy of the socket for the transfer. */
-    public void receive(StreamSocket socket, List<PageRun> runs, LongConsumer progress) throws IOException {
+    public void receive(StreamSocket socket, PageRuns runs, LongConsumer progress) throws IOException {
         PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.RECEIVE, runs, progress);
     }
 
     /** Sends pages over a socket of this runtime. The body gets a copy of the socket for the transfer. */
-    public void send(StreamSocket socket, List<PageRun> runs, LongConsumer progress) throws IOException {
+    public void send(StreamSocket socket, PageRuns runs, LongConsumer progress) throws IOException {
         PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.SEND, runs, progress);
     }
 
@@ -156,6 +159,7 @@ public final class Body implements AutoCloseable {
             if (layout != null) {
                 ResourceLimits.allowLockedMemory(localPid());
                 layout.finish();
+                layout = null;
             }
             UsageHooks hooks = new UsageHooks(
                     process,
@@ -333,11 +337,15 @@ public final class Body implements AutoCloseable {
                 }
             });
             List<ThreadImage> read = capture.readThreads();
+            undo = capture.undoImage(read, 0, 0);
             process.threads().forEach(process::blockSignals);
             List<ThreadImage> threads = capture.withContinuedCalls(read);
+            undo = capture.undoImage(threads, 0, 0);
             List<OpenMemory> openMemory = MemoryViews.mapOpenMemory(process);
+            undo = undo.withOpenMemory(openMemory);
             ProcessImage image = arrival().restoreIn(capture.complete(threads, slots, Capture.ProcessSignals.TRAVEL));
-            return image.with(bodyVdso.homeMappings(image.mappings())).withOpenMemory(openMemory);
+            undo = image.with(bodyVdso.homeMappings(image.mappings())).withOpenMemory(openMemory);
+            return undo;
         });
     }
 
@@ -359,16 +367,26 @@ public final class Body implements AutoCloseable {
     }
 
     /** Returns the pages that must be transferred to the next node. */
-    public List<PageRun> changedPages(ProcessImage image, Map<Vma, Long> missingFiles) {
+    public PageRuns changedPages(ProcessImage image, Map<Vma, Long> missingFiles) {
         return PageScan.changedPages(vessel.body(), image.mappings(), missingFiles);
     }
 
-    /** Restores the registers and signal masks of a captured body whose move was cancelled. */
-    public void restore(ProcessImage image) {
-        tracer.run(() -> {
+    /**
+     * Restores the registers and signal masks of a body whose move was cancelled, also after a capture that has failed.
+     *
+     * @return the restored threads; empty if no capture has changed the body
+     */
+    public Optional<ProcessImage> restore() {
+        return tracer.call(() -> {
+            ProcessImage image = undo;
+            if (image == null) {
+                return Optional.empty();
+            }
             process.batch(process.leader(), MemoryViews.unmapSteps(image.openMemory()));
             signals.putBack(image.threadsOnly());
             new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image)).restoreRegisters();
+            undo = null;
+            return Optional.of(image);
         });
     }
 

@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.Injection.Step;
+import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.SharedObject;
 import org.fulcrum.runtime.platform.Vma;
 
 /** Decides which memory of a process is freed when the process becomes a deputy. Thread-safe. */
 final class DeputyMemory {
+    private static final int MADV_DONTNEED = 4;
+
     /** Frees pages even if they are locked (kernel 5.18, madvise(2)). */
     private static final int MADV_DONTNEED_LOCKED = 24;
 
@@ -29,6 +32,11 @@ final class DeputyMemory {
     private static final int ENV_END_INDEX = 48;
 
     private DeputyMemory() {}
+
+    /** Returns whether this kernel frees locked pages. The test frees an empty range. */
+    static boolean canFreeLockedPages() {
+        return Kernel.call(Nr.MADVISE, 0, 0, MADV_DONTNEED_LOCKED) == 0;
+    }
 
     /**
      * Returns the steps that free the memory of a stopped process.
@@ -59,8 +67,14 @@ final class DeputyMemory {
     }
 
     private static void addFreeStep(List<Step> steps, long from, long to) {
-        if (from < to) {
+        if (from >= to) {
+            return;
+        }
+        if (KernelFeatures.has(KernelFeature.FREE_LOCKED)) {
             steps.add(Step.tolerant("madvise", Nr.MADVISE, from, to - from, MADV_DONTNEED_LOCKED));
+        } else { // the homecoming locks the memory again
+            steps.add(Step.tolerant("munlock", Nr.MUNLOCK, from, to - from));
+            steps.add(Step.tolerant("madvise", Nr.MADVISE, from, to - from, MADV_DONTNEED));
         }
     }
 

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -83,10 +85,12 @@ public final class DeputyParking {
         }
 
         @Override
-        public void close() {
-            mirrors.close();
-            Descriptors.close(listenerSocket);
-            Descriptors.close(pidfd);
+        public synchronized void close() {
+            if (!mirrors.isClosed()) { // after the first time, the numbers may belong to other programs
+                mirrors.close();
+                Descriptors.close(listenerSocket);
+                Descriptors.close(pidfd);
+            }
         }
     }
 
@@ -97,8 +101,12 @@ public final class DeputyParking {
      * @param mappings current mappings of the process, with their flags
      * @param signalMasks signals that each signalfd of the process reads, by descriptor
      */
-    static Deputy park(TracedProcess process, ProcessImage image, List<Vma> mappings, Map<Integer, Long> signalMasks) {
-        Resources resources = reserve(process);
+    static Deputy park(
+            TracedProcess process,
+            Resources resources,
+            ProcessImage image,
+            List<Vma> mappings,
+            Map<Integer, Long> signalMasks) {
         List<Integer> tids = process.threads();
         tids.forEach(tid -> ThreadRebuild.unregisterSequence(process, tid));
         image.threads().forEach(t -> SignalRemoval.removeTravellingSignals(process, t));
@@ -120,11 +128,18 @@ public final class DeputyParking {
     /**
      * Resources that a deputy needs and that the kernel may refuse.
      *
-     * @param minDescriptor lowest number for the runtime's descriptors in the deputy
+     * @param minDescriptor lowest number for further descriptors of the runtime in the deputy
      * @param pairs a socket pair for each thread, and a last one for the signal listener
      * @param listenerTid tid of a new, stopped thread for the signal listener
      */
-    record Resources(int minDescriptor, List<Pair> pairs, int listenerTid) {}
+    record Resources(int minDescriptor, List<Pair> pairs, int listenerTid) {
+        /** Removes the resources from a process that does not become a deputy. */
+        void release(TracedProcess process) {
+            process.descriptors().closePairs(pairs);
+            process.add(listenerTid, listenerTid);
+            process.endThread(listenerTid);
+        }
+    }
 
     /**
      * Reserves the resources of a deputy before any state of the program is discarded. If this method fails, the
@@ -132,13 +147,36 @@ public final class DeputyParking {
      */
     static Resources reserve(TracedProcess process) {
         int count = process.threads().size() + 1;
-        int minDescriptor = DescriptorNumbers.minDescriptor(process.pid(), count);
-        List<Pair> pairs = process.descriptors().pairs(count, minDescriptor);
+        Optional<List<Pair>> aboveLimit = pairsAboveLimit(process, count);
+        int minDescriptor = aboveLimit.isPresent()
+                ? DescriptorNumbers.highestMinDescriptor(process.pid(), 0)
+                : DescriptorNumbers.minDescriptor(process.pid(), count);
+        List<Pair> pairs = aboveLimit.orElseGet(() -> process.descriptors().pairs(count, minDescriptor));
         try {
             return new Resources(minDescriptor, pairs, ThreadRebuild.createThread(process));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             process.descriptors().closePairs(pairs);
             throw e;
+        }
+    }
+
+    /** Creates the pairs above the process's limit. Empty if they fit below, or if the limit cannot be raised. */
+    private static Optional<List<Pair>> pairsAboveLimit(TracedProcess process, int count) {
+        OptionalInt first = DescriptorNumbers.firstAboveLimit(process.pid(), count);
+        List<Long> limits = first.isEmpty() ? List.of() : ResourceLimits.all(process.pid());
+        if (limits.isEmpty()) {
+            return Optional.empty();
+        }
+        long soft = limits.get(2 * ResourceLimits.RLIMIT_NOFILE);
+        long hard = limits.get(2 * ResourceLimits.RLIMIT_NOFILE + 1);
+        long needed = (long) first.getAsInt() + count;
+        if (!ResourceLimits.set(process.pid(), ResourceLimits.RLIMIT_NOFILE, needed, Math.max(hard, needed))) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(process.descriptors().pairs(count, first.getAsInt()));
+        } finally {
+            ResourceLimits.set(process.pid(), ResourceLimits.RLIMIT_NOFILE, soft, hard);
         }
     }
 

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.Errno;
-import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
@@ -58,6 +57,7 @@ public final class DeputyRecovery {
             RuntimeSockets.of(process.pid()).forEach(process.descriptors()::close);
             return DeputyParking.park(
                     process,
+                    DeputyParking.reserve(process),
                     stage == Stage.PARKING ? image : image.threadsOnly(),
                     process.mappingsWithFlags(),
                     SignalDescriptors.of(process.pid()));
@@ -139,20 +139,12 @@ public final class DeputyRecovery {
         ControlBlocks.Control control = mirrors.controlBlocks().read(slot);
         if (control.signals() != 0) {
             process.descriptors().close(control.socket());
-            end(tid);
+            process.endThread(tid);
         }
     }
 
     /** Ends each thread that is not in the image. Such a thread is the signal listener. */
     private void endListener(ProcessImage recorded) {
-        process.threads().stream().filter(t -> !recorded.tids().contains(t)).forEach(this::end);
-    }
-
-    private void end(int tid) {
-        try {
-            process.call(tid, Nr.EXIT, 0);
-        } catch (TraceeEnded gone) {
-            process.remove(tid);
-        }
+        process.threads().stream().filter(t -> !recorded.tids().contains(t)).forEach(process::endThread);
     }
 }

@@ -1,10 +1,12 @@
 package org.fulcrum.runtime.linux;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalInt;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 
 /** Chooses the numbers of the runtime's descriptors in a deputy. Thread-safe. */
-final class DescriptorNumbers {
+public final class DescriptorNumbers {
     private static final int NOFILE_FALLBACK = 1024;
 
     /**
@@ -19,7 +21,56 @@ final class DescriptorNumbers {
     /** Divisor for the part of the descriptor table that stays free for threads created later: 1/8 of the table. */
     private static final int SPARE_DIVISOR = 8;
 
+    /** Number of descriptors up to which the runtime never raises the limit of a process. */
+    private static final int FEW_DESCRIPTORS = 16;
+
+    /** Divisor for the part of the process's limit that the runtime's descriptors may take: 1/4 of the limit. */
+    private static final int LIMIT_DIVISOR = 4;
+
     private DescriptorNumbers() {}
+
+    /**
+     * Returns the first number above the limit of a process, if the runtime's descriptors would be in the program's way
+     * below the limit. A descriptor stays valid when the limit is lowered again.
+     *
+     * @param count number of descriptors that are needed now
+     */
+    static OptionalInt firstAboveLimit(int pid, int count) {
+        if (count <= FEW_DESCRIPTORS) {
+            return OptionalInt.empty();
+        }
+        long limit = ResourceLimits.soft(pid, ResourceLimits.RLIMIT_NOFILE);
+        int[] open = RuntimeSockets.allDescriptors(pid);
+        return limit < 0
+                        || count <= limit / LIMIT_DIVISOR
+                                && fitsBelow(limit, highestMinDescriptor(pid, count), open, count)
+                ? OptionalInt.empty()
+                : OptionalInt.of((int) Math.max(limit, Arrays.stream(open).max().orElse(0) + 1L));
+    }
+
+    private static boolean fitsBelow(long limit, int first, int[] open, int count) {
+        return limit
+                        - first
+                        - Arrays.stream(open)
+                                .filter(fd -> fd >= first && fd < limit)
+                                .count()
+                >= count;
+    }
+
+    /** Returns whether a process can get the descriptors that its deputy needs for this number of threads. */
+    public static boolean suffice(int pid, int threads) {
+        int count = threads + 1;
+        OptionalInt above = firstAboveLimit(pid, count);
+        List<Long> limits = above.isEmpty() ? List.of() : ResourceLimits.all(pid);
+        return limits.isEmpty()
+                || limits.get(2 * ResourceLimits.RLIMIT_NOFILE + 1) >= (long) above.getAsInt() + count
+                || RuntimeLimits.mayRaiseHardLimits()
+                || fitsBelow(
+                        limits.get(2 * ResourceLimits.RLIMIT_NOFILE),
+                        highestMinDescriptor(pid, count),
+                        RuntimeSockets.allDescriptors(pid),
+                        count);
+    }
 
     /**
      * Returns the lowest number for the runtime's descriptors in a process. The number is chosen so that the process's
@@ -35,7 +86,7 @@ final class DescriptorNumbers {
             return highest;
         }
         int[] open = RuntimeSockets.allDescriptors(pid);
-        for (; size < highest; size *= 2) {
+        for (; size > 0 && size < highest; size *= 2) { // an ended process has the size 0
             int candidate = size - count - size / SPARE_DIVISOR;
             int from = candidate;
             int to = size;
@@ -48,7 +99,7 @@ final class DescriptorNumbers {
     }
 
     /** Returns the highest possible number that leaves room for the mirrors of threads created later. */
-    private static int highestMinDescriptor(int pid, int count) {
+    static int highestMinDescriptor(int pid, int count) {
         long soft = ResourceLimits.soft(pid, ResourceLimits.RLIMIT_NOFILE);
         int limit = soft < 0 ? NOFILE_FALLBACK : (int) Math.min(soft, FIRST_RESERVED_DESCRIPTOR);
         return Math.max(3, limit - count - SPARE_DESCRIPTORS);

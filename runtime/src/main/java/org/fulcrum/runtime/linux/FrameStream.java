@@ -18,13 +18,16 @@ import org.fulcrum.runtime.security.Identity;
  * after the other. A received frame stays in the stream's memory until the next frame is received.
  */
 public final class FrameStream implements AutoCloseable {
-    /**
-     * Max payload that is accepted from a peer, in bytes. The largest payloads are page lists of processes with a
-     * fragmented heap.
-     */
+    /** Max payload that is accepted from a peer, in bytes, unless {@link #limit} sets another size. */
     public static final int MAX_FRAME_BYTES = 32 << 20;
 
     private static final int FIRST_BUFFER_BYTES = 16 << 10;
+
+    /**
+     * Max size of a frame that gets its memory at once, in bytes. For a larger frame, the memory grows with its data.
+     */
+    private static final int EAGER_BYTES = 4 << 20;
+
     private static final int PIPE_PART_BYTES = 64 << 10;
 
     private final StreamSocket socket;
@@ -155,7 +158,7 @@ public final class FrameStream implements AutoCloseable {
         if (start > 0 && (have == 0 || start + need > incoming.size())) {
             compact(have);
         }
-        if (need > incoming.size()) {
+        if (need > incoming.size() && (need <= EAGER_BYTES || end == incoming.size())) {
             grow(need);
         }
         int room = (int) incoming.size() - end;
@@ -174,11 +177,13 @@ public final class FrameStream implements AutoCloseable {
     }
 
     private void grow(int need) {
-        NativeMemory larger = new NativeMemory(Math.min(2L * need, MAX_FRAME_BYTES + (1L << 20)));
+        NativeMemory larger = new NativeMemory(
+                need <= EAGER_BYTES ? 2L * need : Math.min(need, Math.max(EAGER_BYTES, 2 * incoming.size())));
         ByteBuffer largerView = larger.buffer();
         largerView.put(0, incomingView, start, end - start);
         end -= start;
         start = 0;
+        incoming.discard();
         incoming = larger;
         incomingView = largerView;
     }
@@ -293,7 +298,29 @@ public final class FrameStream implements AutoCloseable {
     private void ensureOutgoing(int payload) {
         long need = FrameHeader.BYTES + (long) payload;
         if (need > outgoing.size()) {
+            outgoing.discard();
             outgoing = new NativeMemory(need);
+        }
+    }
+
+    /**
+     * Frees the memory that large frames have needed, as far as it is not in use. The frame that was received last must
+     * have been handled, and no thread may receive meanwhile.
+     */
+    public void shrinkBuffers() {
+        if (start + consumed == end && incoming.size() > FIRST_BUFFER_BYTES) {
+            incoming = incoming.shrunkTo(FIRST_BUFFER_BYTES);
+            incomingView = incoming.buffer();
+            start = 0;
+            end = 0;
+            consumed = 0;
+        }
+        if (sendLock.tryLock()) {
+            try {
+                outgoing = outgoing.shrunkTo(FIRST_BUFFER_BYTES);
+            } finally {
+                sendLock.unlock();
+            }
         }
     }
 

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
-import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ThreadImage;
@@ -34,8 +35,13 @@ public final class HomeProcess implements AutoCloseable {
     /** The state with which the threads resume if the move is cancelled. */
     private @Nullable ResumeState resumeState;
 
+    private @Nullable Hold hold;
+    private DeputyParking.@Nullable Resources resources;
     private @Nullable HomeRebuild rebuild;
     private boolean detached;
+
+    /** The state of the threads at the freeze, which the crash record contains. */
+    private record Hold(Capture capture, List<ThreadImage> threads, ResumeState state, ProcessImage undo) {}
 
     private HomeProcess(Tracer tracer, TracedProcess process, SleepTimes sleeps) {
         this.tracer = tracer;
@@ -52,15 +58,30 @@ public final class HomeProcess implements AutoCloseable {
         return HomeVdso.localImage().bytes();
     }
 
+    /**
+     * Stops a process, records the state of its threads, and holds them in a waiting loop. If this runtime dies
+     * afterwards, the next runtime resumes the program.
+     */
+    public static HomeProcess freeze(int pid, CrashRecord record) {
+        HomeProcess home = freeze(pid);
+        try {
+            home.tracer.run(() -> home.hold(record));
+            return home;
+        } catch (RuntimeException | Error e) {
+            home.detach(record);
+            throw e;
+        }
+    }
+
     /** Attaches a tracer to a process. When this method returns, all threads of the process are stopped. */
-    public static HomeProcess freeze(int pid) {
+    static HomeProcess freeze(int pid) {
         SleepTimes sleeps = SleepTimes.of(pid);
-        Tracer tracer = new Tracer("home " + pid);
+        Tracer tracer = Tracer.atHome(pid);
         try {
             TracedProcess process = new TracedProcess(tracer.ptrace(), pid, pid);
             tracer.run(() -> process.seizeAll(Ptrace.OPTIONS_HOME));
             return new HomeProcess(tracer, process, sleeps);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             tracer.close();
             throw e;
         }
@@ -68,11 +89,11 @@ public final class HomeProcess implements AutoCloseable {
 
     /** Attaches a tracer to a deputy whose body is stopped on its host. */
     public static HomeProcess unpark(Deputy deputy, ProcessImage image) {
-        Tracer tracer = new Tracer("home " + image.pid());
+        Tracer tracer = Tracer.atHome(image.pid());
         try {
             TracedProcess process = tracer.call(() -> DeputyParking.unpark(tracer.ptrace(), deputy, image));
             return new HomeProcess(tracer, process, SleepTimes.NONE);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             tracer.close();
             throw e;
         }
@@ -113,22 +134,16 @@ public final class HomeProcess implements AutoCloseable {
      */
     public ProcessImage capture(CrashRecord record) {
         return tracer.call(() -> {
-            process.runOutOfVdso(Ptrace.OPTIONS_HOME);
-            List<Vma> mappings = process.mappings();
-            Capture capture = Capture.atHome(process, sleeps);
-            List<ThreadImage> threads = capture.readThreads().stream()
-                    .map(this::withoutSignalfdSignals)
-                    .toList();
-            int slots = 2 * threads.size() + ParasiteLayout.SPARE_SLOTS;
-            long base = Parasite.findBase(mappings, ParasiteLayout.regionBytes(slots));
-            ResumeState state = ResumeState.ofCurrentRegisters(process, threads);
-            resumeState = state;
-            ProcessImage undo = capture.undoImage(capture.withStoppedTransfers(threads), base, slots);
-            record.saveUndo(undo);
-            process.enterWaitingLoop(); // until here, the death of this runtime cuts transfers short
-            CompletableFuture<DescriptorTable> unusedReading = readDescriptors();
+            Hold held = hold == null ? hold(record) : hold;
+            Capture capture = held.capture();
+            List<ThreadImage> threads = held.threads();
+            ResumeState state = held.state();
+            ProcessImage undo = held.undo();
+            long base = undo.scratchBase();
+            int slots = undo.scratchSlots();
             List<ThreadImage> continued;
             try {
+                CompletableFuture<DescriptorTable> unusedReading = readDescriptors();
                 process.injectInVdso(); // calls must continue also if the process gets no scratch region
                 continued = capture.withContinuedCalls(threads);
                 if (capture.hasInterruptedCall()) {
@@ -137,7 +152,7 @@ public final class HomeProcess implements AutoCloseable {
                     record.saveUndo(undo);
                 }
                 process.createScratch(base, slots);
-            } catch (RuntimeException refused) {
+            } catch (RuntimeException | Error refused) {
                 process.stash().clear(); // the crash record contains these signals
                 putBackWithoutScratch(undo, state);
                 release(record);
@@ -149,11 +164,29 @@ public final class HomeProcess implements AutoCloseable {
                 ProcessImage image = capture.complete(continued, slots, Capture.ProcessSignals.STAY_AT_HOME);
                 guard.writeOwnAction(image.signalActions());
                 return image.withOpenMemory(MemoryDescriptors.of(process.pid(), image.mappings()));
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 restoreAfterFailure(undo, record, e);
                 throw e;
             }
         });
+    }
+
+    private Hold hold(CrashRecord record) {
+        process.runOutOfVdso(Ptrace.OPTIONS_HOME);
+        List<Vma> mappings = process.mappings();
+        Capture capture = Capture.atHome(process, sleeps);
+        List<ThreadImage> threads =
+                capture.readThreads().stream().map(this::withoutSignalfdSignals).toList();
+        int slots = 2 * threads.size() + ParasiteLayout.SPARE_SLOTS;
+        long base = Parasite.findBase(mappings, ParasiteLayout.regionBytes(slots));
+        ResumeState state = ResumeState.ofCurrentRegisters(process, threads);
+        ProcessImage undo = capture.undoImage(capture.withStoppedTransfers(threads), base, slots);
+        record.saveUndo(undo);
+        Hold held = new Hold(capture, threads, state, undo);
+        resumeState = state;
+        hold = held;
+        process.enterWaitingLoop(); // until here, the death of this runtime cuts transfers short, as SIGSTOP does
+        return held;
     }
 
     /**
@@ -172,13 +205,14 @@ public final class HomeProcess implements AutoCloseable {
         return tracer.call(() -> UsageTable.find(process, image.mappings()).flatMap(UsageTable::added));
     }
 
-    private void restoreAfterFailure(ProcessImage undo, CrashRecord record, RuntimeException failure) {
+    private void restoreAfterFailure(ProcessImage undo, CrashRecord record, Throwable failure) {
         try {
             process.stash().clear(); // the crash record contains these signals
             putBack(undo, record);
             release(record);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             failure.addSuppressed(e);
+            tracer.close(); // only a takeover from the crash record can help now
         }
     }
 
@@ -218,12 +252,15 @@ public final class HomeProcess implements AutoCloseable {
      */
     public static void restore(ProcessImage undo, CrashRecord record) {
         HomeProcess home = freeze(undo.pid());
-        home.tracer.run(() -> home.putBack(undo, record));
-        home.detach(record);
+        try (home) {
+            home.tracer.run(() -> home.putBack(undo, record));
+            home.detach(record);
+        }
     }
 
     /** Gives the process its state from before the capture. Its threads stay stopped. */
     private void putBack(ProcessImage undo, CrashRecord record) {
+        endListener(undo);
         ResumeState state = ResumeState.afterCrash(process, undo);
         process.enterWaitingLoop();
         if (process.mappings().stream().noneMatch(v -> v.start() == undo.scratchBase())) {
@@ -231,6 +268,7 @@ public final class HomeProcess implements AutoCloseable {
             return;
         }
         process.completeScratch(undo.scratchBase(), undo.scratchSlots());
+        RuntimeSockets.of(process.pid()).forEach(process.descriptors()::close);
         SignalRequeue signals = new SignalRequeue(process);
         ProcessImage remainingUndo = undo;
         if (signals.finish()) {
@@ -240,6 +278,18 @@ public final class HomeProcess implements AutoCloseable {
         putBack(signals, remainingUndo, record);
         new TrapGuard(process).remove();
         restoreThreads(state);
+    }
+
+    /** Ends the thread that {@link #reserveDeputy} has created, if there is one. */
+    private void endListener(ProcessImage undo) {
+        Set<Integer> programThreads = undo.tids();
+        for (int tid : process.threads()) {
+            if (!programThreads.contains(tid)
+                    && process.isInWaitingLoop(tid, process.vdso(), undo.scratchBase(), undo.scratchSlots())) {
+                process.injectInVdso();
+                process.endThread(tid);
+            }
+        }
     }
 
     private static void putBack(SignalRequeue signals, ProcessImage image, CrashRecord record) {
@@ -260,13 +310,18 @@ public final class HomeProcess implements AutoCloseable {
     }
 
     /** Returns the pages that must be transferred to the host. */
-    public List<PageRun> changedPages(ProcessImage image, Map<Vma, Long> missingFiles) {
+    public PageRuns changedPages(ProcessImage image, Map<Vma, Long> missingFiles) {
         return PageScan.changedPages(process.pid(), image.mappings(), missingFiles);
     }
 
     /** Sends pages of the process to the host. */
-    public void send(StreamSocket socket, List<PageRun> runs, LongConsumer progress) throws IOException {
+    public void send(StreamSocket socket, PageRuns runs, LongConsumer progress) throws IOException {
         PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.SEND, runs, progress);
+    }
+
+    /** Creates the sockets and the thread that the deputy needs. If this fails, the program can still resume. */
+    public void reserveDeputy() {
+        tracer.run(() -> resources = DeputyParking.reserve(process));
     }
 
     /** Turns the captured process into a deputy and detaches the tracer. */
@@ -281,7 +336,8 @@ public final class HomeProcess implements AutoCloseable {
 
     private Deputy park(ProcessImage image, List<Vma> mappings) {
         Map<Integer, Long> signalMasks = descriptors().signalMasks();
-        Deputy deputy = tracer.call(() -> DeputyParking.park(process, image, mappings, signalMasks));
+        Deputy deputy = tracer.call(() -> DeputyParking.park(
+                process, resources == null ? DeputyParking.reserve(process) : resources, image, mappings, signalMasks));
         room.restoreLimits();
         tracer.close();
         return deputy;
@@ -290,6 +346,9 @@ public final class HomeProcess implements AutoCloseable {
     /** Resumes the program after a cancelled move. The program does not notice the interruption. */
     public void thaw(ProcessImage image, CrashRecord record) {
         tracer.run(() -> {
+            if (resources != null) {
+                resources.release(process);
+            }
             if (resumeState != null) {
                 resumeState.shortenWaits(process, new InterruptedWaits(process).withTimeoutsAfterMove(image));
             }
@@ -302,7 +361,15 @@ public final class HomeProcess implements AutoCloseable {
     /** Resumes the program after a move that was cancelled before the capture, or whose capture failed. */
     public void detach(CrashRecord record) {
         try {
-            if (!detached && tracer.call(this::isChanged)) {
+            resumeUncaptured(record);
+        } finally {
+            tracer.close();
+        }
+    }
+
+    private void resumeUncaptured(CrashRecord record) {
+        try {
+            if (!detached && (hold != null || tracer.call(this::isChanged))) {
                 thaw(capture(record), record);
                 return;
             }
@@ -318,7 +385,6 @@ public final class HomeProcess implements AutoCloseable {
                 giveBackSignals(record);
             }
         });
-        tracer.close();
     }
 
     /** Returns whether stopping the process has changed it: a transfer was interrupted, or a signal is in no queue. */
@@ -362,7 +428,7 @@ public final class HomeProcess implements AutoCloseable {
     }
 
     /** Creates the memory mappings of the body in the returning process. */
-    public void layOut(ProcessImage image, List<PageRun> runs) {
+    public void layOut(ProcessImage image, PageRuns runs) {
         tracer.run(() -> {
             process.call(process.leader(), Nr.MUNLOCKALL); // the program may have unlocked memory while it was away
             room.make(image);
@@ -376,7 +442,7 @@ public final class HomeProcess implements AutoCloseable {
 
     /** Receives the body's pages into the mappings that {@link #layOut} has created. */
     public void receive(StreamSocket socket, LongConsumer progress) throws IOException {
-        List<PageRun> destination = tracer.call(rebuild()::destination);
+        PageRuns destination = tracer.call(rebuild()::destination);
         PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.RECEIVE, destination, progress);
     }
 

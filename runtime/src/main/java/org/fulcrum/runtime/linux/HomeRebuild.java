@@ -3,7 +3,7 @@ package org.fulcrum.runtime.linux;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.platform.CLibrary;
-import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
 
@@ -19,7 +19,7 @@ final class HomeRebuild {
     private final MemoryLayout layout;
 
     /** Creates the memory mappings of the body in the process. */
-    HomeRebuild(TracedProcess process, ProcessImage image, List<PageRun> runs) {
+    HomeRebuild(TracedProcess process, ProcessImage image, PageRuns runs) {
         this.process = process;
         readFiles = new ReadOnlyFiles(process);
         // The library is searched now, because the mappings of the body may lack the names of files.
@@ -31,7 +31,7 @@ final class HomeRebuild {
     }
 
     /** Returns the addresses that receive the body's pages. */
-    List<PageRun> destination() {
+    PageRuns destination() {
         return layout.destination();
     }
 

@@ -30,6 +30,8 @@ public final class Injection {
      */
     static final long HELD_THREAD_MASK = ~(1L << 3 | 1L << 4 | 1L << 6 | 1L << 7 | 1L << 10 | 1L << 30);
 
+    private static final int FIRST_PAYLOAD_BYTES = 256;
+
     private final Ptrace ptrace;
     private final RemoteMemory memory;
     private final int pid;
@@ -231,14 +233,17 @@ public final class Injection {
 
     /** Collects the data to which pointer arguments of batched calls refer. */
     public final class Payload {
-        private final ByteBuffer bytes =
-                ByteBuffer.allocate(ParasiteLayout.PAYLOAD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        private ByteBuffer bytes = ByteBuffer.allocate(FIRST_PAYLOAD_BYTES);
 
         /** Adds data. Returns the address that the data will have in the process. */
         public long add(byte[] data) {
             long address = scratch + ParasiteLayout.PAYLOAD_AREA + bytes.position();
-            bytes.put(data);
-            bytes.position(bytes.position() + 7 & ~7);
+            int end = bytes.position() + data.length + 7 & ~7;
+            if (end > bytes.capacity()) {
+                bytes = ByteBuffer.allocate(Math.min(2 * end, ParasiteLayout.PAYLOAD_BYTES))
+                        .put(bytes.flip());
+            }
+            bytes.put(data).position(end);
             return address;
         }
 
@@ -249,7 +254,7 @@ public final class Injection {
 
         /** Returns the number of free bytes. */
         public int remaining() {
-            return bytes.remaining();
+            return ParasiteLayout.PAYLOAD_BYTES - bytes.position();
         }
 
         /** Writes all collected data into the process. */

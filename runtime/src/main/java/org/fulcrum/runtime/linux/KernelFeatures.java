@@ -87,6 +87,7 @@ public final class KernelFeatures {
             case PAGEMAP_SCAN -> PageScan.isSupported();
             case VDSO -> !HomeVdso.localImage().functions().isEmpty();
             case TIMER_NUMBERS -> ThreadTimers.acceptsRequestedNumbers();
+            case FREE_LOCKED -> DeputyMemory.canFreeLockedPages();
             case MSEAL -> Kernel.call(Nr.MSEAL, 0, 0, 0) == 0; // seals nothing
         };
     }

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.abi.Nr;
  */
 public final class KernelFiles {
     private static final int MAX_BYTES = 64 * 1024;
+    private static final int FIRST_BYTES = 4096;
 
     /** Max length of a path in bytes, including the zero at its end (PATH_MAX). */
     private static final int PATH_BYTES = 4096;
@@ -18,7 +19,7 @@ public final class KernelFiles {
     private static final int AT_CWD = -100;
     private static final int O_CLOEXEC = 0x8_0000;
     private static final ThreadLocal<NativeMemory> BUFFER =
-            ThreadLocal.withInitial(() -> new NativeMemory(PATH_BYTES + MAX_BYTES));
+            ThreadLocal.withInitial(() -> new NativeMemory(PATH_BYTES + FIRST_BYTES));
 
     private KernelFiles() {}
 
@@ -40,7 +41,13 @@ public final class KernelFiles {
         int length = 0;
         long got = 1;
         while (got > 0 && length < MAX_BYTES) {
-            got = Kernel.call(Nr.READ, fd, buffer.at(PATH_BYTES + length), MAX_BYTES - length);
+            if (PATH_BYTES + length == buffer.size()) {
+                NativeMemory full = new NativeMemory(PATH_BYTES + MAX_BYTES);
+                full.copyFrom(0, buffer.address(), buffer.size());
+                buffer = full;
+                BUFFER.set(full);
+            }
+            got = Kernel.call(Nr.READ, fd, buffer.at(PATH_BYTES + length), buffer.size() - PATH_BYTES - length);
             length += (int) Math.max(0, got);
         }
         Descriptors.close(fd);

@@ -12,7 +12,7 @@ import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.Injection.Step;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.MappingDiff;
-import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProtectionOverrides;
 import org.fulcrum.runtime.platform.SharedObject;
@@ -44,7 +44,7 @@ final class MemoryLayout {
 
     private final TracedProcess process;
     private final ProcessImage image;
-    private final List<PageRun> runs;
+    private final PageRuns runs;
     private final List<Vma> missingFiles;
     private final HomeVdso vdso;
     private final FileCopies copies;
@@ -55,7 +55,7 @@ final class MemoryLayout {
     /** The files of a new body, and the sockets over which the body receives them. */
     private record FileSupply(BodyFiles files, TraceeDescriptors.Pair channel) {}
 
-    MemoryLayout(TracedProcess process, ProcessImage image, List<PageRun> runs, List<Vma> missingFiles, HomeVdso vdso) {
+    MemoryLayout(TracedProcess process, ProcessImage image, PageRuns runs, List<Vma> missingFiles, HomeVdso vdso) {
         this.process = process;
         this.image = image;
         this.runs = runs;
@@ -114,6 +114,7 @@ final class MemoryLayout {
         objects.forEach(new SharedObjects(process, image.openMemory(), !isNewVessel)::map);
         copied.forEach(copies::create); // after the objects, which need certain descriptor numbers
         makeWritable(wanted);
+        HugePages.keepSparseBlocksSmall(process, runs, wanted);
     }
 
     private List<Vma> sealedMappings() {
@@ -139,7 +140,7 @@ final class MemoryLayout {
     }
 
     /** Returns the address ranges that will receive the pages. */
-    List<PageRun> destination() {
+    PageRuns destination() {
         return sealed.destination(runs);
     }
 

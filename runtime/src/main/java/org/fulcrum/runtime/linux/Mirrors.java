@@ -40,6 +40,7 @@ public final class Mirrors implements AutoCloseable {
     private final int[] endingTids;
 
     private long runtimeSequence;
+    private boolean closed;
     private @Nullable DeputyGuard guard;
 
     /**
@@ -390,9 +391,14 @@ public final class Mirrors implements AutoCloseable {
                 .array();
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     /** Closes the runtime's ends of the mirrors' sockets. The mirrors sleep from then on. */
     @Override
     public void close() {
+        closed = true;
         mirrors.values().forEach(m -> Descriptors.close(m.socket()));
         mirrors.clear();
         if (guard != null) {

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.fulcrum.runtime.abi.Nr;
 
 /**
  * A block of memory outside the Java heap, for arguments of system calls. Numbers are stored in little-endian order.
@@ -17,6 +19,10 @@ import java.nio.file.StandardOpenOption;
  */
 public final class NativeMemory {
     private static final long ALIGNMENT_BYTES = 64;
+    private static final long PAGE_BYTES = 4096;
+    private static final long MIN_DISCARD_BYTES = 32 << 10;
+    private static final int MADV_DONTNEED = 4;
+    private static final int MADV_REMOVE = 9;
 
     private final MemorySegment segment;
 
@@ -58,12 +64,47 @@ public final class NativeMemory {
 
     /**
      * Returns new memory of twice {@code bytes} bytes, which leaves space to grow. The first {@code kept} bytes are
-     * copied from this memory.
+     * copied from this memory, which must not be used afterwards.
      */
     public NativeMemory larger(long bytes, long kept) {
         NativeMemory larger = new NativeMemory(2 * bytes);
         MemorySegment.copy(segment, 0, larger.segment, 0, kept);
+        discard();
         return larger;
+    }
+
+    /**
+     * Returns this memory if it has at most {@code bytes} bytes. Otherwise discards it, and returns new memory of that
+     * size.
+     */
+    public NativeMemory shrunkTo(long bytes) {
+        if (size() <= bytes) {
+            return this;
+        }
+        discard();
+        return new NativeMemory(bytes);
+    }
+
+    /**
+     * Gives the pages of this memory back to the kernel, and so destroys the content. The garbage collector would free
+     * them only much later, because it does not know their size.
+     */
+    public void discard() {
+        long from = address() + PAGE_BYTES - 1 & -PAGE_BYTES;
+        long to = address() + size() & -PAGE_BYTES;
+        try {
+            if (to - from >= MIN_DISCARD_BYTES) {
+                Kernel.call(Nr.MADVISE, from, to - from, MADV_DONTNEED);
+            }
+        } finally {
+            Reference.reachabilityFence(this);
+        }
+    }
+
+    /** Removes the whole pages after an offset from the file that this memory maps. They then contain zeros. */
+    public void removeFrom(long offset) {
+        long from = at(offset) + PAGE_BYTES - 1 & -PAGE_BYTES;
+        Kernel.call(Nr.MADVISE, from, Math.max(0, (address() + size() & -PAGE_BYTES) - from), MADV_REMOVE);
     }
 
     /** Returns the address of the first byte. */

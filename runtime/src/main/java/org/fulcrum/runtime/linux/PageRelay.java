@@ -39,7 +39,7 @@ final class PageRelay {
             });
             try {
                 transfer.run(processEnd);
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) {
                 if (!copied.isCompletedExceptionally()) { // otherwise, the relay knows the cause
                     stream.cut();
                     runtimeEnd.cut();

@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.linux;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.SharedObject;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.platform.VmaFlag;
@@ -36,28 +36,28 @@ public final class PageScan {
      * @param missingFiles mappings of files that the target node does not have, with the number of bytes to transfer of
      *     each
      */
-    public static List<PageRun> changedPages(int pid, List<Vma> mappings, Map<Vma, Long> missingFiles) {
+    public static PageRuns changedPages(int pid, List<Vma> mappings, Map<Vma, Long> missingFiles) {
         NativeMemory argument = new NativeMemory(ARGUMENT_BYTES);
         NativeMemory regions = new NativeMemory((long) REGION_BYTES * MAX_REGIONS);
         int fd = open(pid);
         boolean scans = KernelFeatures.has(KernelFeature.PAGEMAP_SCAN);
         Set<Long> empty = scans ? Set.of() : PagemapFile.emptyMappings(pid);
-        List<PageRun> runs = new ArrayList<>();
+        PageRuns.Builder runs = new PageRuns.Builder();
         SharedObject.SeenParts seen = new SharedObject.SeenParts();
-        try {
+        try (PagemapFile pagemap = scans ? null : new PagemapFile(fd)) {
             for (Vma v : mappings) {
                 Long bytes = missingFiles.get(v);
                 if (bytes != null) {
-                    append(runs, v.start(), v.start() + bytes);
+                    runs.add(v.start(), v.start() + bytes);
                 } else if (canHaveChangedPages(v)) {
                     for (Vma piece : v.sharedMemory() ? seen.add(v) : List.of(v)) {
                         if (v.shared() && SharedPages.addExisting(pid, v, piece, runs)) {
                             continue;
                         }
-                        if (scans) {
+                        if (pagemap == null) {
                             scan(fd, changedSearch(piece), argument, regions, runs);
                         } else if (!empty.contains(v.start())) {
-                            PagemapFile.scan(fd, piece, runs);
+                            pagemap.scan(piece, runs);
                         }
                     }
                 }
@@ -65,7 +65,7 @@ public final class PageScan {
         } finally {
             Descriptors.close(fd);
         }
-        return runs;
+        return runs.build();
     }
 
     /** Returns whether this kernel has PAGEMAP_SCAN. */
@@ -83,16 +83,17 @@ public final class PageScan {
         NativeMemory argument = new NativeMemory(ARGUMENT_BYTES);
         NativeMemory regions = new NativeMemory((long) REGION_BYTES * MAX_REGIONS);
         int fd = open(pid);
-        List<PageRun> runs = new ArrayList<>();
+        PageRuns.Builder runs = new PageRuns.Builder();
         try {
             scan(fd, new Search(from, to, 0, IS_GUARD, 0), argument, regions, runs);
         } finally {
             Descriptors.close(fd);
         }
-        return runs;
+        return runs.build().stream().toList();
     }
 
-    private static int open(int pid) {
+    /** Opens the pagemap file of a process. */
+    static int open(int pid) {
         String file = "/proc/" + pid + "/pagemap";
         NativeMemory path = NativeMemory.ofString(file);
         return (int) Kernel.check(Kernel.call(Nr.OPENAT, -100, path.address(), 0x80000), "opening " + file);
@@ -132,7 +133,7 @@ public final class PageScan {
         return new Search(v.start(), v.end(), absent, 0, IS_PRESENT | IS_SWAPPED);
     }
 
-    private static void scan(int fd, Search s, NativeMemory argument, NativeMemory regions, List<PageRun> runs) {
+    private static void scan(int fd, Search s, NativeMemory argument, NativeMemory regions, PageRuns.Builder runs) {
         long position = s.start();
         while (position < s.end()) {
             argument.clear(0, ARGUMENT_BYTES);
@@ -150,23 +151,12 @@ public final class PageScan {
             for (int i = 0; i < found; i++) {
                 long at = (long) REGION_BYTES * i;
                 lastEnd = regions.getLong(at + 8);
-                append(runs, regions.getLong(at), lastEnd);
+                runs.add(regions.getLong(at), lastEnd);
             }
             // With more than 512 regions, the kernel may report that the scan ended at the 512th, although it also
             // returns the regions after it.
             long scannedEnd = Math.max(lastEnd, argument.getLong(32));
             position = scannedEnd > position ? scannedEnd : s.end();
-        }
-    }
-
-    static void append(List<PageRun> runs, long start, long end) {
-        if (start == end) {
-            return;
-        }
-        if (!runs.isEmpty() && runs.getLast().end() == start) {
-            runs.set(runs.size() - 1, new PageRun(runs.getLast().start(), end));
-        } else {
-            runs.add(new PageRun(start, end));
         }
     }
 }

@@ -3,14 +3,14 @@ package org.fulcrum.runtime.linux;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.Injection.Step;
 import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProtectionOverrides;
 import org.fulcrum.runtime.platform.Vma;
 
@@ -51,13 +51,8 @@ public final class PageTransfer {
         this.progress = progress;
     }
 
-    /** Returns the total size of all runs, in bytes. */
-    public static long bytes(List<PageRun> runs) {
-        return runs.stream().mapToLong(PageRun::length).sum();
-    }
-
     /** Sends pages, including pages that the process itself may not read. */
-    public void send(List<PageRun> runs) throws IOException {
+    public void send(PageRuns runs) throws IOException {
         List<ProtectionOverrides.ProtectedRange> unreadable =
                 ProtectionOverrides.of(Vma.READ, runs, process.mappings());
         protect(unreadable, Vma.READ);
@@ -78,12 +73,12 @@ public final class PageTransfer {
     }
 
     /** Receives pages into their place in the process. */
-    public void receive(List<PageRun> runs) throws IOException {
+    public void receive(PageRuns runs) throws IOException {
         transfer(runs, Nr.RECVMSG, MSG_WAITALL, "receiving pages");
     }
 
-    private void transfer(List<PageRun> runs, int nr, int flags, String description) throws IOException {
-        Deque<PageRun> left = new ArrayDeque<>(runs);
+    private void transfer(PageRuns runs, int nr, int flags, String description) throws IOException {
+        RemainingPages left = new RemainingPages(runs);
         long done = 0;
         while (!left.isEmpty()) {
             Injection.Payload payload = process.injection().new Payload();
@@ -97,7 +92,7 @@ public final class PageTransfer {
             for (int i = 0; i < results.length; i++) {
                 if (results[i] != expected.get(i)) {
                     throw new IOException(description + " of process " + process.leader() + ": the stream ended after "
-                            + (done + results[i]) + " of " + bytes(runs) + " bytes");
+                            + (done + results[i]) + " of " + runs.bytes() + " bytes");
                 }
                 done += results[i];
             }
@@ -106,18 +101,14 @@ public final class PageTransfer {
     }
 
     private long addCall(
-            Deque<PageRun> left, Injection.Payload payload, List<Step> steps, int nr, int flags, String description) {
+            RemainingPages left, Injection.Payload payload, List<Step> steps, int nr, int flags, String description) {
         ByteBuffer vectors = ByteBuffer.allocate(MAX_VECTORS * VECTOR_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         long total = 0;
         int count = 0;
         while (!left.isEmpty() && count < MAX_VECTORS && total < CHUNK_BYTES) {
-            PageRun run = left.poll();
-            long length = Math.min(run.length(), CHUNK_BYTES - total);
-            if (length < run.length()) {
-                left.addFirst(new PageRun(run.start() + length, run.end()));
-            }
-            vectors.putLong(run.start()).putLong(length);
-            total += length;
+            PageRun run = left.take(CHUNK_BYTES - total);
+            vectors.putLong(run.start()).putLong(run.length());
+            total += run.length();
             count++;
         }
         byte[] used = new byte[count * VECTOR_BYTES];
@@ -127,5 +118,26 @@ public final class PageTransfer {
         header.putLong(16, at).putLong(24, count);
         steps.add(Step.of(description, nr, fd, payload.add(header.array()), flags));
         return total;
+    }
+
+    /** The pages for which no call has been made yet. */
+    private static final class RemainingPages {
+        private final Iterator<PageRun> runs;
+        private PageRun rest = new PageRun(0, 0);
+
+        RemainingPages(PageRuns runs) {
+            this.runs = runs.iterator();
+        }
+
+        boolean isEmpty() {
+            return rest.length() == 0 && !runs.hasNext();
+        }
+
+        /** Removes the next range, or its first {@code maxBytes} bytes. */
+        PageRun take(long maxBytes) {
+            PageRun run = rest.length() == 0 ? runs.next() : rest;
+            rest = new PageRun(run.start() + Math.min(run.length(), maxBytes), run.end());
+            return new PageRun(run.start(), rest.start());
+        }
     }
 }

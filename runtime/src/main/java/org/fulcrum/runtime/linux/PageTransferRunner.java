@@ -2,9 +2,8 @@ package org.fulcrum.runtime.linux;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.function.LongConsumer;
-import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 
 /**
  * Runs a page transfer on a tracer thread. Gives the process a copy of the socket, and closes the copy even after a
@@ -27,7 +26,7 @@ final class PageTransferRunner {
             TracedProcess process,
             StreamSocket socket,
             Direction direction,
-            List<PageRun> runs,
+            PageRuns runs,
             LongConsumer progress)
             throws IOException {
         socket.timeout(STALL_MILLIS);
@@ -35,7 +34,7 @@ final class PageTransferRunner {
         PageRelay.Transfer transfer =
                 processEnd -> runInProcess(tracer, process, processEnd, direction, runs, progress);
         if (socket.isEncrypted()) {
-            PageRelay.run(socket, direction == Direction.SEND, PageTransfer.bytes(runs), transfer);
+            PageRelay.run(socket, direction == Direction.SEND, runs.bytes(), transfer);
         } else {
             transfer.run(socket);
         }
@@ -46,7 +45,7 @@ final class PageTransferRunner {
             TracedProcess process,
             StreamSocket socket,
             Direction direction,
-            List<PageRun> runs,
+            PageRuns runs,
             LongConsumer progress)
             throws IOException {
         try {

@@ -3,24 +3,31 @@ package org.fulcrum.runtime.linux;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;
 
 /**
  * Finds changed pages on kernels without PAGEMAP_SCAN. Reads the 64-bit word of each page from /proc/PID/pagemap
- * (Documentation/admin-guide/mm/pagemap.rst). These words do not identify pages of zeros, so such pages are sent too.
+ * (Documentation/admin-guide/mm/pagemap.rst). A runtime without root cannot identify the {@link ZeroPages} in these
+ * words, and sends them too.
  */
-final class PagemapFile {
-    private static final int PAGE_BYTES = 4096;
+final class PagemapFile implements AutoCloseable {
+    static final int PAGE_BYTES = 4096;
     private static final int CHUNK_BYTES = 1 << 19;
-    private static final long PRESENT = 1L << 63;
+    static final long PRESENT = 1L << 63;
     private static final long SWAPPED = 1L << 62;
     private static final long FILE_OR_SHARED = 1L << 61;
 
-    private PagemapFile() {}
+    private final int fd;
+    private final NativeMemory chunk = new NativeMemory(CHUNK_BYTES);
+    private final ZeroPages zeroPages = new ZeroPages();
+
+    /** Reads the pagemap file with this descriptor. The caller closes the descriptor. */
+    PagemapFile(int fd) {
+        this.fd = fd;
+    }
 
     /**
      * Returns the start addresses of mappings without any page, neither in memory nor swapped out (smaps, proc(5)).
@@ -46,8 +53,7 @@ final class PagemapFile {
      * Adds the pages of a mapping that the process has changed. A new mapping of the same memory or file would lack
      * them.
      */
-    static void scan(int fd, Vma v, List<PageRun> runs) {
-        NativeMemory chunk = new NativeMemory(CHUNK_BYTES);
+    void scan(Vma v, PageRuns.Builder runs) {
         long position = v.start();
         while (position < v.end()) {
             long wanted = Math.min(CHUNK_BYTES, (v.end() - position) / PAGE_BYTES * Long.BYTES);
@@ -59,8 +65,9 @@ final class PagemapFile {
             }
             ByteBuffer words = ByteBuffer.wrap(chunk.get(0, (int) got)).order(ByteOrder.LITTLE_ENDIAN);
             for (long at = position; words.hasRemaining(); at += PAGE_BYTES) {
-                if (changed(words.getLong(), v.shared())) {
-                    PageScan.append(runs, at, at + PAGE_BYTES);
+                long word = words.getLong();
+                if (changed(word, v.shared()) && !zeroPages.contains(word)) {
+                    runs.add(at, at + PAGE_BYTES);
                 }
             }
             position += got / Long.BYTES * PAGE_BYTES;
@@ -73,5 +80,10 @@ final class PagemapFile {
      */
     static boolean changed(long word, boolean shared) {
         return (word & (PRESENT | SWAPPED)) != 0 && (shared || (word & FILE_OR_SHARED) == 0);
+    }
+
+    @Override
+    public void close() {
+        zeroPages.close();
     }
 }

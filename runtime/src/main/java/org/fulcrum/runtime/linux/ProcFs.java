@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.platform.VmaFlag;
 
@@ -164,7 +165,7 @@ public final class ProcFs {
             for (Path entry : entries) {
                 tids.add(Integer.parseInt(String.valueOf(entry.getFileName())));
             }
-        } catch (IOException gone) {
+        } catch (IOException | DirectoryIteratorException gone) {
             tids.clear();
         }
         return tids;
@@ -225,6 +226,16 @@ public final class ProcFs {
         }
     }
 
+    /** Returns whether the process with this start time exists and is no zombie. */
+    public static boolean isAlive(int pid, long startTicks) {
+        try {
+            String[] words = stat(pid);
+            return Long.parseLong(words[19]) == startTicks && !words[0].equals("Z") && !words[0].equals("X");
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
     /** Returns whether a process is a kernel thread. False if the process has ended. */
     public static boolean isKernelThread(int pid) {
         try {
@@ -254,6 +265,14 @@ public final class ProcFs {
         } catch (IOException gone) {
             return 0;
         }
+    }
+
+    /** Returns the memory of a process that no file backs, in bytes. 0 if the process has ended. */
+    public static long privateBytes(int pid) {
+        String status = KernelFiles.read(path(pid, "status"));
+        return Stream.of("RssAnon:", "RssShmem:", "VmSwap:")
+                .mapToLong(key -> KernelText.sizeBytes(status, key).orElse(0))
+                .sum();
     }
 
     /** Returns the state letter of a process, for example R for running. Empty if the process has ended. */

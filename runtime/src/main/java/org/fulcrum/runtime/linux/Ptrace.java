@@ -44,7 +44,7 @@ public final class Ptrace {
     public static final int SIGINFO_BYTES = 128;
 
     private static final int SIGINFO_BATCH = 32;
-    private static final int XSTATE_MAX_BYTES = 64 << 10;
+    private static final int XSTATE_MAX_BYTES = 32 << 10;
 
     private final NativeMemory buffer = new NativeMemory(XSTATE_MAX_BYTES);
     private final NativeMemory ioVector = new NativeMemory(64);
@@ -209,6 +209,11 @@ public final class Ptrace {
     /** Waits until any thread that this thread traces stops or ends. */
     public WaitStatus awaitAny() {
         return waitFor(-1, 0);
+    }
+
+    /** Reaps a thread that has ended. Any thread of the runtime may do this for any tracer. */
+    static void reap(int tid) {
+        Kernel.call(Nr.WAIT4, tid, 0, WALL | WNOHANG, 0);
     }
 
     private static final long WALL = 0x4000_0000L;

@@ -1,12 +1,17 @@
 package org.fulcrum.runtime.linux;
 
+import java.lang.ref.Reference;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes another process's memory (process_vm_readv(2)). Each thread needs its own instance. */
 public final class RemoteMemory {
-    private static final int INITIAL_BUFFER_BYTES = 64 << 10;
+    private static final int INITIAL_BUFFER_BYTES = 256;
+
+    /** Max size of the buffer that is kept for the next copy, in bytes. */
+    private static final int MAX_KEPT_BYTES = 20 << 10;
+
     private static final long PAGE = 4096;
     /** Max number of memory ranges in one call (IOV_MAX), and the size of the structure that describes one. */
     private static final int MAX_PARTS = 1024;
@@ -34,7 +39,11 @@ public final class RemoteMemory {
     public void write(int pid, long address, byte[] bytes) {
         NativeMemory from = buffer(bytes.length);
         from.put(0, bytes, 0, bytes.length);
-        copyOrThrow(Nr.PROCESS_VM_WRITEV, pid, address, from.address(), bytes.length, "writing");
+        try {
+            copyOrThrow(Nr.PROCESS_VM_WRITEV, pid, address, from.address(), bytes.length, "writing");
+        } finally {
+            Reference.reachabilityFence(from);
+        }
     }
 
     /** Reads another process's memory into native memory of this runtime. Returns 0 or a negative errno. */
@@ -53,7 +62,7 @@ public final class RemoteMemory {
         long page = address & -PAGE;
         while (page < end) {
             long pages = Math.min((end - page + PAGE - 1) / PAGE, MAX_PARTS);
-            NativeMemory parts = buffer((int) pages * (PART_BYTES + 1));
+            NativeMemory parts = buffer((int) pages * (PART_BYTES + 1)); // small enough to be kept
             for (int i = 0; i < pages; i++) {
                 parts.putLong((long) PART_BYTES * i, page + PAGE * i);
                 parts.putLong((long) PART_BYTES * i + 8, 1);
@@ -63,14 +72,18 @@ public final class RemoteMemory {
             if (Kernel.call(Nr.PROCESS_VM_READV, pid, vectors.address(), 1, parts.address(), pages, 0) != pages) {
                 return false;
             }
+
             page += PAGE * pages;
         }
         return true;
     }
 
     private NativeMemory buffer(int length) {
+        if (length > MAX_KEPT_BYTES) {
+            return new NativeMemory(length);
+        }
         if (length > buffer.size()) {
-            buffer = new NativeMemory(length);
+            buffer = new NativeMemory(Math.min(MAX_KEPT_BYTES, 2L * length));
         }
         return buffer;
     }

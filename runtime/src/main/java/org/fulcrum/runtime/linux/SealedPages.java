@@ -1,9 +1,10 @@
 package org.fulcrum.runtime.linux;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.platform.VmaFlag;
 
@@ -37,17 +38,19 @@ final class SealedPages {
     }
 
     /** Returns the given pages without the sealed ones. */
-    List<PageRun> withoutSealed(List<PageRun> runs) {
-        return splitAtSealed(runs).stream().filter(piece -> !isSealed(piece)).toList();
+    Iterable<PageRun> withoutSealed(PageRuns runs) {
+        return sealed.isEmpty() ? runs : splitAtSealed(runs).filter(piece -> !isSealed(piece))::iterator;
     }
 
     /**
      * Returns where to receive the given pages, in the same order. Sealed pages cannot be written, so they are received
      * in a temporary buffer.
      */
-    List<PageRun> destination(List<PageRun> runs) {
-        List<PageRun> pieces = splitAtSealed(runs);
-        long longest = pieces.stream()
+    PageRuns destination(PageRuns runs) {
+        if (sealed.isEmpty()) {
+            return runs;
+        }
+        long longest = splitAtSealed(runs)
                 .filter(this::isSealed)
                 .mapToLong(PageRun::length)
                 .max()
@@ -66,9 +69,11 @@ final class SealedPages {
                 MAP_PRIVATE_ANONYMOUS_NORESERVE,
                 -1,
                 0);
-        return pieces.stream()
+        PageRuns.Builder places = new PageRuns.Builder();
+        splitAtSealed(runs)
                 .map(piece -> isSealed(piece) ? new PageRun(destination, destination + piece.length()) : piece)
-                .toList();
+                .forEach(place -> places.add(place.start(), place.end()));
+        return places.build();
     }
 
     private boolean isSealed(PageRun piece) {
@@ -76,24 +81,19 @@ final class SealedPages {
     }
 
     /** Splits runs of pages where sealed memory begins and ends. */
-    private List<PageRun> splitAtSealed(List<PageRun> runs) {
-        if (sealed.isEmpty()) {
-            return runs;
-        }
-        List<PageRun> pieces = new ArrayList<>();
-        for (PageRun run : runs) {
+    private Stream<PageRun> splitAtSealed(PageRuns runs) {
+        return runs.stream().mapMulti((run, pieces) -> {
             long at = run.start();
             for (Vma v : sealed) {
                 for (long edge : new long[] {v.start(), v.end()}) {
                     if (edge > at && edge < run.end()) {
-                        pieces.add(new PageRun(at, edge));
+                        pieces.accept(new PageRun(at, edge));
                         at = edge;
                     }
                 }
             }
-            pieces.add(new PageRun(at, run.end()));
-        }
-        return pieces;
+            pieces.accept(new PageRun(at, run.end()));
+        });
     }
 
     /** Unmaps the temporary buffer for sealed pages. */

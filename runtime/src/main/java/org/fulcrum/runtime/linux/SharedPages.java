@@ -5,6 +5,7 @@ import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;
 
 /**
@@ -27,13 +28,13 @@ final class SharedPages {
      * @param v the part
      * @return false if the file cannot be opened
      */
-    static boolean addExisting(int pid, Vma mapping, Vma v, List<PageRun> runs) {
+    static boolean addExisting(int pid, Vma mapping, Vma v, PageRuns.Builder runs) {
         long fd = MappingFile.open(pid, mapping);
         if (fd == -Errno.EPERM && mapping.sharedMemory()) {
             if (v.length() > MAX_WHOLE_BYTES) {
                 Kernel.check(fd, "finding the pages of more than 256 MiB of shared memory without root");
             }
-            PageScan.append(runs, v.start(), v.end());
+            runs.add(v.start(), v.end());
             return true;
         }
         if (Kernel.failed(fd)) {
@@ -42,7 +43,7 @@ final class SharedPages {
         try {
             long toAddress = v.start() - v.offset();
             contentRuns(fd, v.offset(), v.offset() + v.length())
-                    .forEach(r -> PageScan.append(runs, r.start() + toAddress, r.end() + toAddress));
+                    .forEach(r -> runs.add(r.start() + toAddress, r.end() + toAddress));
             return true;
         } finally {
             Descriptors.close((int) fd);

@@ -42,7 +42,7 @@ final class ThreadRebuild {
     /** Creates the missing threads with the thread ids that they have at home. */
     void create() {
         for (ThreadImage t : image.threads()) {
-            if (!process.threads().contains(t.tid())) {
+            if (!process.has(t.tid())) {
                 create(t.tid());
             }
         }

@@ -14,9 +14,6 @@ import java.util.Optional;
  * time that they would have run without competition. Not thread-safe.
  */
 public final class ThreadTimes {
-    /** Max number of threads read per call. If there are more, the result is scaled up. */
-    public static final int MAX_THREADS = 256;
-
     /** Length of a clock tick in /proc/PID/stat, in nanoseconds. */
     public static final long TICK_NANOS = 10_000_000;
 
@@ -56,11 +53,6 @@ public final class ThreadTimes {
             double ratio = ranNanos <= 0 ? 1 : Math.min(MAX_DEMAND_RATIO, seen / ranNanos);
             return seen + unseen * ratio;
         }
-
-        private Times scaled(long threads, long readThreads) {
-            double factor = (double) threads / readThreads;
-            return new Times((long) (ranNanos * factor), (long) (waitedNanos * factor));
-        }
     }
 
     private Map<String, Times> previous = Map.of();
@@ -82,13 +74,10 @@ public final class ThreadTimes {
     public Times sinceLast(Path process) {
         Map<String, Times> current = new HashMap<>();
         Times sum = Times.NONE;
-        int threads = 0;
+
         try (DirectoryStream<Path> directories = Files.newDirectoryStream(process.resolve("task"))) {
             for (Path thread : directories) {
-                threads++;
-                if (current.size() >= MAX_THREADS) {
-                    continue;
-                }
+
                 Optional<Times> times = KernelText.schedstat(KernelFiles.read(thread.resolve("schedstat")));
                 if (times.isPresent()) {
                     String tid = String.valueOf(thread.getFileName());
@@ -100,7 +89,7 @@ public final class ThreadTimes {
             return sum;
         }
         previous = current;
-        return threads > MAX_THREADS ? sum.scaled(threads, MAX_THREADS) : sum;
+        return sum;
     }
 
     /**

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.Errno;
@@ -122,6 +124,11 @@ public final class TracedProcess {
         return tid;
     }
 
+    /** Returns whether the tracer is attached to a thread. */
+    public boolean has(int homeTid) {
+        return hostTid.containsKey(homeTid);
+    }
+
     /** Adds a thread that the tracer is attached to. */
     public void add(int homeTid, int tid) {
         hostTid.put(homeTid, tid);
@@ -145,18 +152,35 @@ public final class TracedProcess {
 
     /** Attaches to all threads of the process except one, and stops them. */
     void seizeAll(long options, int except) {
+        Set<Integer> attached = new HashSet<>(hostTid.values());
         boolean more = true;
         while (more) {
             more = false;
             for (int tid : ProcFs.threads(pid)) {
-                if (tid != except && !hostTid.containsValue(tid) && threadFreeze.seize(tid, options)) {
+                if (tid != except && !attached.contains(tid) && threadFreeze.seize(tid, options)) {
+                    attached.add(tid);
                     hostTid.put(tid, tid);
+                    repeatCallEndedByStop(tid);
                     more = true;
                 }
             }
         }
         if (pid != except && !hostTid.containsKey(pid)) {
             throw new KernelException("attaching to the first thread of process " + pid, Errno.ESRCH);
+        }
+    }
+
+    /**
+     * Makes a thread repeat a call that its stop has ended with EINTR. This happens at once, because the program
+     * continues if the runtime dies now. {@link #stopRegisters} still shows the stop.
+     */
+    private void repeatCallEndedByStop(int tid) {
+        Registers stopped = ptrace.registers(tid);
+        if (Capture.endedByTracer(stopped)) {
+            registersByTid.put(tid, stopped);
+            Registers repeating = stopped.copy();
+            repeating.rax(-Errno.ERESTARTNOHAND);
+            ptrace.setRegisters(tid, repeating);
         }
     }
 
@@ -197,6 +221,15 @@ public final class TracedProcess {
     public long[] batch(int homeTid, List<Injection.Step> steps) {
         Supplier<long[]> batch = () -> injection.batch(hostTid(homeTid), stopRegisters(homeTid), steps);
         return courier == 0 ? batch.get() : TrapGuard.keepIgnoredSignal(this, batch);
+    }
+
+    /** Ends a stopped thread. */
+    void endThread(int homeTid) {
+        try {
+            call(homeTid, Nr.EXIT, 0);
+        } catch (TraceeEnded ended) {
+            remove(homeTid);
+        }
     }
 
     /** Returns access to the descriptors of the process. */

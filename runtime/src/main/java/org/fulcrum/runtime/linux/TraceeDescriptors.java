@@ -54,8 +54,7 @@ public final class TraceeDescriptors {
                     leader, registers, "receiving a descriptor", Nr.RECVMSG, channel.processFd(), at, MSG_CMSG_CLOEXEC);
             return intAt(at + Descriptors.MESSAGE_DESCRIPTOR);
         } finally {
-            close(channel.processFd());
-            Descriptors.close(channel.runtimeFd());
+            closePairs(List.of(channel));
         }
     }
 
@@ -75,7 +74,7 @@ public final class TraceeDescriptors {
                 pairs.add(pairAbove(floor));
             }
             return pairs;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             closePairs(pairs);
             throw e;
         }
@@ -96,10 +95,8 @@ public final class TraceeDescriptors {
 
     /** Closes both ends of pairs that are not needed. */
     public void closePairs(List<Pair> pairs) {
-        for (Pair pair : pairs) {
-            close(pair.processFd());
-            Descriptors.close(pair.runtimeFd());
-        }
+        pairs.forEach(pair -> Descriptors.close(pair.runtimeFd())); // first, because the process may have been killed
+        pairs.forEach(pair -> close(pair.processFd()));
     }
 
     /** Closes a descriptor of the process. */

@@ -4,6 +4,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.fulcrum.runtime.log.LogEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +25,11 @@ public final class Tracer implements AutoCloseable {
         void stopped(WaitStatus status);
     }
 
+    /** Interval in which a wait for the tracer, or for a task at home, checks whether the process was killed. */
+    private static final long KILL_CHECK_MILLIS = 100;
+
+    private final int pid;
+    private final boolean endsWithProcess;
     private final LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final Thread thread;
     private final Ptrace ptrace = new Ptrace();
@@ -31,8 +38,22 @@ public final class Tracer implements AutoCloseable {
 
     private record Watch(Watcher watcher, int wakePid) {}
 
-    /** Starts the tracer thread. */
-    public Tracer(String name) {
+    /**
+     * Starts the tracer of a process at home. If the process is killed, the tracer ends, because the parent receives
+     * the status only then.
+     */
+    static Tracer atHome(int pid) {
+        return new Tracer("home " + pid, pid, true);
+    }
+
+    /** Starts the tracer of a body, which has the pid {@code localPid} on this node. */
+    static Tracer ofBody(int homePid, int localPid) {
+        return new Tracer("body " + homePid, localPid, false);
+    }
+
+    private Tracer(String name, int pid, boolean endsWithProcess) {
+        this.pid = pid;
+        this.endsWithProcess = endsWithProcess;
         thread = Thread.ofPlatform().daemon().name("tracer " + name).start(this::run);
     }
 
@@ -70,13 +91,40 @@ public final class Tracer implements AutoCloseable {
             }
         });
         try {
-            return result.get();
+            return await(result);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for the tracer", e);
         } catch (ExecutionException e) {
             throw rethrow(e);
         }
+    }
+
+    private <T> T await(CompletableFuture<T> result) throws InterruptedException, ExecutionException {
+        while (thread.isAlive() || result.isDone()) {
+            try {
+                return result.get(KILL_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException stillRuns) {
+                reapKilledThreads();
+            }
+        }
+        throw new IllegalStateException("the tracer of process " + pid + " has ended");
+    }
+
+    /**
+     * Ends a task's wait for the first thread of a killed process. The kernel reports the end of the first thread only
+     * after all other threads have been reaped (ptrace(2)).
+     */
+    private void reapKilledThreads() {
+        if (hasEnded(pid)) {
+            ProcFs.threads(pid).stream()
+                    .filter(tid -> tid != pid && hasEnded(tid))
+                    .forEach(Ptrace::reap);
+        }
+    }
+
+    private static boolean hasEnded(int tid) {
+        return ProcFs.state(tid).map(state -> state == 'Z' || state == 'X').orElse(true);
     }
 
     private static RuntimeException rethrow(ExecutionException e) {
@@ -131,7 +179,14 @@ public final class Tracer implements AutoCloseable {
 
     private @Nullable Runnable takeTask() {
         try {
-            return tasks.take();
+            if (!endsWithProcess) {
+                return tasks.take();
+            }
+            Runnable task = tasks.poll(KILL_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            if (task == null && hasEnded(pid)) {
+                closed = true;
+            }
+            return task;
         } catch (InterruptedException e) {
             return null; // close() has set `closed`, which run() checks
         }
@@ -158,7 +213,7 @@ public final class Tracer implements AutoCloseable {
     private static void runLogged(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.warn(LogEvent.INTERNAL_ERROR, "a tracer task failed, continuing with the next task", e);
         }
     }

@@ -58,7 +58,7 @@ public final class Vessel implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.INHERIT));
         try {
             return awaitReady(process, spec);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             process.destroyForcibly();
             throw e;
         }
@@ -93,7 +93,8 @@ public final class Vessel implements AutoCloseable {
         int body = ProcFs.children(pid1).stream()
                 .findFirst()
                 .orElseThrow(() -> new IOException("fulcrum-vessel has created no process for the body"));
-        // If memory runs out, the kernel must kill a guest before the runtime or a program of this node.
+        out.close();
+        // If memory runs out, the kernel must kill a body that does not run yet before any other process.
         Files.writeString(Path.of("/proc/" + body + "/oom_score_adj"), "1000");
         return new Vessel(process, pid1, body);
     }

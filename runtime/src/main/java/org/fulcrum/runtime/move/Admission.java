@@ -3,7 +3,6 @@ package org.fulcrum.runtime.move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -18,22 +17,13 @@ final class Admission {
     /** Memory that must stay free on this node after a process has arrived, in bytes. */
     static final long SPARE_BYTES = GuestBodies.SPARE_BYTES;
 
-    /**
-     * Lifetime of a memory promise. After 5 s, the process has either taken the promised memory or will not arrive.
-     * Until then, memory that the process has already taken counts twice, so this node may refuse more than necessary.
-     */
-    private static final long PROMISE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
     private final EngineSettings settings;
     private final GuestBodies guestBodies;
     private final IntSupplier port;
     private final LongSupplier availableBytes;
-    private final List<Promise> promises = new ArrayList<>();
+
     private Optional<String> guestRefusal = Optional.empty();
     private Function<Reservation.Request, Optional<String>> guestCheck = request -> Optional.empty();
-
-    /** Memory promised to an expected process, until the given {@link System#nanoTime} value. */
-    private record Promise(long bytes, long expiresNanos) {}
 
     /**
      * Creates the admission check of this node.
@@ -61,7 +51,8 @@ final class Admission {
     synchronized Reservation.Reply answer(Reservation.Request request) {
         List<Reason> reasons = new ArrayList<>();
         guestRefusal.map(Finding.CORDONED::blocker).ifPresent(reasons::add);
-        long available = availableBytes.getAsLong() - promisedBytes();
+        Limits.ofHost(settings.nodeName(), guestBodies.count()).ifPresent(reasons::add);
+        long available = guestBodies.promises().unpromised(availableBytes);
         if (request.bytes() < 0 || request.bytes() > available - SPARE_BYTES) {
             reasons.add(Finding.NO_MEMORY.blocker(
                     "%s has %.0f MB free, the process needs %.0f MB, and %.0f MB must stay free"
@@ -79,9 +70,7 @@ final class Admission {
         }
         boolean accepted = reasons.stream().noneMatch(r -> r.severity() == Reason.Severity.BLOCKER);
         boolean reserve = accepted && request.moveId() != 0;
-        if (reserve) {
-            promises.add(new Promise(request.bytes(), System.nanoTime() + PROMISE_NANOS));
-        }
+
         AdmittedGuest guest = new AdmittedGuest(request.process(), request.site(), request.uid(), request.bytes());
         String token = reserve ? guestBodies.expectGuest(guest, Reservation.TOKEN_LIFE_MILLIS) : "";
         return new Reservation.Reply(reasons, settings.streamAddress(), port.getAsInt(), token);
@@ -127,11 +116,5 @@ final class Admission {
         List<String> missing = new ArrayList<>(features);
         missing.removeAll(settings.cpu().words());
         return missing;
-    }
-
-    private long promisedBytes() {
-        long now = System.nanoTime();
-        promises.removeIf(p -> p.expiresNanos() - now < 0);
-        return promises.stream().mapToLong(Promise::bytes).sum();
     }
 }

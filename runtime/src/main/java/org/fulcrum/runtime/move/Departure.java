@@ -19,7 +19,7 @@ import org.fulcrum.runtime.linux.UsageReader;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.MemoryPeaks;
-import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.Vma;
@@ -61,15 +61,30 @@ final class Departure {
             progress.phase(MovePhase.FREEZE);
             process.saveCommand(CommandLine.of(process.pid()));
             progress.programFrozen();
-            HomeProcess source = HomeProcess.freeze(process.pid());
-            FrozenProcess frozen = new FrozenProcess(source, journal.crashRecord(process, process.epoch()));
-            try {
-                moveFrozen(frozen, pages);
-            } catch (MoveFailed | RuntimeException e) {
-                process.allowWrites();
-                frozen.thaw();
-                throw e;
+            HomeProcess.CrashRecord record = journal.crashRecord(process, process.epoch());
+            try (HomeProcess source = freeze(record)) {
+                FrozenProcess frozen = new FrozenProcess(source, record);
+                ProcessImage image;
+                try {
+                    image = moveFrozen(frozen, pages);
+                } catch (MoveFailed | RuntimeException | Error e) {
+                    MoveBroken.unlessRolledBack(e, frozen::thaw);
+                    throw e;
+                }
+                try {
+                    becomeDeputy(source, image);
+                } catch (RuntimeException | Error e) {
+                    throw new MoveBroken(e);
+                }
             }
+        }
+    }
+
+    private HomeProcess freeze(HomeProcess.CrashRecord record) {
+        try {
+            return HomeProcess.freeze(process.pid(), record);
+        } catch (RuntimeException | Error e) {
+            throw new MoveBroken(e); // the process may be held in its waiting loop
         }
     }
 
@@ -84,7 +99,8 @@ final class Departure {
         }
     }
 
-    private void moveFrozen(FrozenProcess frozen, FrameStream pages) throws MoveFailed {
+    /** Makes all steps up to the commit. Returns the image with which the program has left. */
+    private ProcessImage moveFrozen(FrozenProcess frozen, FrameStream pages) throws MoveFailed {
         faults.reached(FaultPoint.DEPART_FROZEN);
         if (!process.wasPrivilegedAtOrder() && process.isPrivileged()) {
             throw new MoveFailed(
@@ -102,7 +118,12 @@ final class Departure {
         process.settingsWatch().expectDeparted(image); // must precede run(), which reads the limits for the host
         body.run(process.pid(), descriptors.signalfdMask());
         faults.reached(FaultPoint.DEPART_RUNNING);
-        becomeDeputy(frozen.source, image);
+        frozen.source.reserveDeputy();
+        faults.reached(FaultPoint.DEPART_RESERVED);
+        link.failIfHostGone();
+        journal.recordAway(process, process.epoch() + 1, image, body.location(Stage.PARKING));
+        link.markCommitted();
+        return image;
     }
 
     /**
@@ -141,26 +162,29 @@ final class Departure {
         }
     }
 
-    private void becomeDeputy(HomeProcess source, ProcessImage image) throws MoveFailed {
-        link.failIfHostGone();
-        journal.recordAway(process, process.epoch() + 1, image, body.location(Stage.PARKING));
+    private void becomeDeputy(HomeProcess source, ProcessImage image) {
         faults.reached(FaultPoint.DEPART_COMMITTED);
         Deputy deputy = source.park(image);
-        mailboxes.hideMailbox(process.key(), process.uid());
-        link.readByLoop(true);
-        Journal.AwayLocation parked = body.location(Stage.PARKED);
-        journal.recordAway(process, process.epoch() + 1, image, parked);
-        faults.reached(FaultPoint.DEPART_PARKED);
-        DeputyLoop loop = DeputyLoops.create(process, deputy, link, context, true);
-        process.commit(new ManagedProcess.Away(deputy, loop, link, image, parked));
-        loop.start();
+        try {
+            mailboxes.hideMailbox(process.key(), process.uid());
+            link.readByLoop(true);
+            Journal.AwayLocation parked = body.location(Stage.PARKED);
+            journal.recordAway(process, process.epoch() + 1, image, parked);
+            faults.reached(FaultPoint.DEPART_PARKED);
+            DeputyLoop loop = DeputyLoops.create(process, deputy, link, context, true);
+            process.commit(new ManagedProcess.Away(deputy, loop, link, image, parked));
+            loop.start();
+        } catch (RuntimeException | Error e) {
+            deputy.close();
+            throw e;
+        }
     }
 
     /** The frozen process at home, with everything that is needed to resume the process if the move fails. */
     private final class FrozenProcess {
         private final HomeProcess source;
         private final HomeProcess.CrashRecord record;
-        private CapturedProcess captured = new CapturedProcess(NO_IMAGE, List.of(), List.of());
+        private CapturedProcess captured = new CapturedProcess(NO_IMAGE, PageRuns.NONE, List.of());
 
         FrozenProcess(HomeProcess source, HomeProcess.CrashRecord record) {
             this.source = source;
@@ -169,12 +193,14 @@ final class Departure {
 
         ProcessImage capture() {
             MemoryPeaks peaks = UsageReader.peaks(process.pid()); // before the capture maps the scratch region
-            ProcessImage image = Mailboxes.imageForMove(process.key(), source.capture(record));
+            ProcessImage image = source.capture(record);
+            captured = new CapturedProcess(image, PageRuns.NONE, List.of());
+            image = Mailboxes.imageForMove(process.key(), image);
             mailboxes.seal(process.key(), process.uid()); // must happen before the search for changed pages
-            captured = new CapturedProcess(image, List.of(), List.of());
+
             Map<Vma, Long> whole =
                     MissingFiles.wholeMappings(process.pid(), image.mappings(), body.missingFiles(image.mappings()));
-            List<PageRun> runs = source.changedPages(image, whole);
+            PageRuns runs = source.changedPages(image, whole);
             ProcessUsage usage = source.usage().withPeaks(peaks).plus(usedAway(image));
             captured = new CapturedProcess(image, runs, new ArrayList<>(whole.keySet()), usage);
             return image;
@@ -189,6 +215,7 @@ final class Departure {
         }
 
         void thaw() {
+            process.allowWrites();
             mailboxes.unseal(process.key(), process.uid());
             if (captured.image().pid() == 0) {
                 source.detach(record);

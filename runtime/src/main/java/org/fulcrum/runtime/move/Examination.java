@@ -3,6 +3,7 @@ package org.fulcrum.runtime.move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.OperatorException;
@@ -23,8 +24,11 @@ final class Examination {
     private final Peers peers;
     private final FileComparisons files;
     private final PauseEstimate pauseEstimate;
+    private final LongSupplier awayCount;
 
-    Examination(EngineSettings settings, Peers peers, PauseEstimate pauses, FileComparisons files) {
+    Examination(
+            EngineSettings settings, Peers peers, PauseEstimate pauses, FileComparisons files, LongSupplier awayCount) {
+        this.awayCount = awayCount;
         this.files = files;
         this.nodeName = settings.nodeName();
         this.site = settings.site();
@@ -46,6 +50,9 @@ final class Examination {
         Preflight.Findings findings = findings(process, process.state() == State.AT_HOME);
         List<Reason> reasons = new ArrayList<>(findings.reasons());
         reasons.addAll(ownKernelNotes());
+        if (process.state() == State.AT_HOME) {
+            Limits.ofHome(nodeName, awayCount.getAsLong()).ifPresent(reasons::add);
+        }
         if (process.isPrivileged()) {
             boolean leavesSite = node.filter(name -> !name.equals(nodeName) && !peers.isInLocalSite(name))
                     .isPresent();
@@ -71,6 +78,10 @@ final class Examination {
     Result examineMove(ManagedProcess process, String node, long moveId, MoveOrder order) throws OperatorException {
         Preflight.Findings findings = findings(process, process.away() == null);
         List<Reason> reasons = new ArrayList<>(findings.reasons());
+        if (process.away() == null) {
+            Limits.ofHome(nodeName, awayCount.getAsLong() - 1)
+                    .ifPresent(reasons::add); // the process itself counts already
+        }
         if (process.wasPrivilegedAtOrder()) {
             reasons.add(privilegedReason(process, order.motive().isPresent() || !peers.isInLocalSite(node)));
         }

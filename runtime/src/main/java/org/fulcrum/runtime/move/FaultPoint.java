@@ -6,7 +6,7 @@ public enum FaultPoint {
     DEPART_CONNECTED,
     /** Leaving home: the host has created an empty body; the program still runs. */
     DEPART_PREPARED,
-    /** Leaving home: all threads are frozen; nothing in the program has been changed. */
+    /** Leaving home: all threads are frozen, and the journal has their state. */
     DEPART_FROZEN,
     /**
      * Leaving home: the program's state has been read; memory of the runtime (the scratch region) is mapped into the
@@ -19,6 +19,8 @@ public enum FaultPoint {
     DEPART_READY,
     /** Leaving home: the body runs; the home node has not committed the move. */
     DEPART_RUNNING,
+    /** Leaving home: the original process has the sockets and the extra thread of a deputy; no commit yet. */
+    DEPART_RESERVED,
     /** Leaving home: the move is committed; the original process is not a deputy yet. */
     DEPART_COMMITTED,
     /** Leaving home: the original process is now a deputy; it has not executed a call of the body yet. */
@@ -41,6 +43,8 @@ public enum FaultPoint {
     RETURN_IN_HAND,
     /** Coming home: the home node has received the program's memory. */
     RETURN_RECEIVED,
+    /** Coming home: the mappings have their final protections and files; the home node has not committed the move. */
+    RETURN_REBUILT,
     /** Coming home: the program runs at home; the body still exists on the host. */
     RETURN_COMMITTED
 }

@@ -11,12 +11,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes this runtime fail at a chosen point of a move, for tests. A test creates the file {@code faults/POINT} in the
- * run directory, where POINT is the name of a {@link FaultPoint}. When a move reaches this point, the runtime deletes
- * the file and acts on the word in the file:
+ * run directory, where POINT is the name of a {@link FaultPoint} or a {@code guest/HostFaultPoint}. When a move reaches
+ * this point, the runtime deletes the file and acts on the word in the file:
  *
  * <ul>
  *   <li>{@code kill}: the runtime kills itself with SIGKILL
  *   <li>{@code stop}: the runtime stops itself with SIGSTOP; SIGCONT resumes the runtime
+ *   <li>{@code error}, {@code exception}: the step throws an {@link OutOfMemoryError} or a {@link RuntimeException}
  *   <li>{@code hold}: the runtime creates the file {@code faults/held}, and the move waits until the test deletes this
  *       file. Meanwhile, the test can make something else fail.
  * </ul>
@@ -33,7 +34,7 @@ public final class FaultPoints {
     }
 
     /** Called when a move reaches a point. Triggers the fault that a test has prepared for this point, if any. */
-    void reached(FaultPoint point) {
+    void reached(Enum<?> point) {
         if (!Files.exists(directory)) {
             return;
         }
@@ -54,6 +55,8 @@ public final class FaultPoints {
         switch (action) {
             case "kill" -> Signals.raise(Signals.SIGKILL);
             case "stop" -> Signals.raise(Signals.SIGSTOP);
+            case "error" -> throw new OutOfMemoryError("ordered at a fault point");
+            case "exception" -> throw new IllegalStateException("ordered at a fault point");
             case "hold" -> {
                 Path heldFile = Files.createFile(directory.resolve("held"));
                 while (Files.exists(heldFile)) {

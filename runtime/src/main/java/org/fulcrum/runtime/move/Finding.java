@@ -66,6 +66,18 @@ enum Finding {
             "many-mappings",
             "the process has more than 20,000 mappings, so the move pauses it for a longer time",
             "nothing: this is only a warning"),
+    /** The process exceeds one of the {@link Limits}. */
+    TOO_LARGE(
+            "too-large",
+            "the process has too many threads, mappings or ranges of pages, or too few free descriptors",
+            "see the limits below"),
+    /** The home node cannot serve one more process that is away. */
+    HOME_FULL(
+            "home-full",
+            "the home node has reached its limit of programs that are away, or of descriptors",
+            "bring other programs home"),
+    /** The target node cannot host one more guest. */
+    HOST_FULL("host-full", "the target node has reached its limit of guests, or of descriptors", "choose another node"),
     /** The target node has too little free memory. */
     NO_MEMORY("no-memory", "the target node has too little free memory", "choose another node"),
     /**
@@ -115,7 +127,16 @@ enum Finding {
     THERE_ALREADY("there-already", "the process is already on that node", "nothing");
 
     private static final Set<Finding> TARGET_FINDINGS = EnumSet.of(
-            NO_MEMORY, CPU_FEATURES, CPU_HELD, KERNEL, CORDONED, UNWELCOME, FOREIGN, OTHER_RELEASE, THERE_ALREADY);
+            HOST_FULL,
+            NO_MEMORY,
+            CPU_FEATURES,
+            CPU_HELD,
+            KERNEL,
+            CORDONED,
+            UNWELCOME,
+            FOREIGN,
+            OTHER_RELEASE,
+            THERE_ALREADY);
 
     private final String code;
     private final String meaning;

@@ -8,13 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.guest.MemoryPromises;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.HomeProcess;
-import org.fulcrum.runtime.linux.PageTransfer;
 import org.fulcrum.runtime.linux.TraceeEnded;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -72,45 +73,65 @@ final class Homecoming {
             progress.programFrozen();
             away.pauseSignals();
             captured = source.stopBody(List.of(), away.image(), server);
-        } catch (MoveFailed e) {
-            away.thaw();
+            faults.reached(FaultPoint.RETURN_STOPPED);
+        } catch (MoveFailed | RuntimeException | Error e) {
+            MoveBroken.unlessRolledBack(e, away::thaw);
             throw e;
         }
-        faults.reached(FaultPoint.RETURN_STOPPED);
+        try {
+            replaceDeputy(away, captured);
+        } catch (RuntimeException | Error e) {
+            throw new MoveBroken(e);
+        } finally {
+            if (process.away() == null) {
+                source.release();
+            }
+        }
+    }
+
+    /** Turns the deputy into the program. After a {@link MoveFailed}, the body runs again. */
+    private void replaceDeputy(ManagedProcess.Away away, CapturedProcess captured) throws MoveFailed {
         away.loop().stop();
-        source.readByLoop(false);
+        away.link().readByLoop(false);
         journal.recordAway(
                 process, process.epoch(), captured.image(), away.location().withStage(Stage.RETURNING));
-        HomeProcess target = stopDeputy(away, captured);
-        faults.reached(FaultPoint.RETURN_IN_HAND);
-        try {
-            receiveMemory(source, captured, target);
-        } catch (MoveFailed e) {
-            parkAgain(away, captured, target, e);
-            throw e;
-        } catch (RuntimeException e) {
-            MoveFailed failed = new MoveFailed("home-failed", "cannot restore the program at home: " + e.getMessage());
-            parkAgain(away, captured, target, failed);
-            throw failed;
+        try (HomeProcess target = stopDeputy(away, captured)) {
+            restoreMemory(away, captured, target);
+            process.usedAway(captured.usage().missingIn(target.usage()));
+            target.finishMemory(captured.image());
+            process.allowWrites(); // the program may open its mapped files for writing as soon as it runs
+            ProcessImage image = process.settingsWatch().keepChangesIn(captured.image());
+            faults.reached(FaultPoint.RETURN_REBUILT);
+            target.resume(image, process.usedAway(), journal.crashRecord(process, process.epoch() + 1));
         }
-        faults.reached(FaultPoint.RETURN_RECEIVED);
-        progress.phase(MovePhase.COMMIT);
-        process.usedAway(captured.usage().missingIn(target.usage()));
-        target.finishMemory(captured.image());
-        process.allowWrites(); // the program may open its mapped files for writing as soon as it runs
-        ProcessImage image = process.settingsWatch().keepChangesIn(captured.image());
-        target.resume(image, process.usedAway(), journal.crashRecord(process, process.epoch() + 1));
         mailboxes.showMailbox(process.key(), process.uid());
         progress.programResumed();
         process.commit(null);
         faults.reached(FaultPoint.RETURN_COMMITTED);
         progress.phase(MovePhase.RESUME);
-        source.release();
+    }
+
+    private void restoreMemory(ManagedProcess.Away away, CapturedProcess captured, HomeProcess target)
+            throws MoveFailed {
+        try (MemoryPromises.Promise promise =
+                context.promises().promise(captured.pageRuns().bytes())) {
+            promise.takenBy(process.pid());
+            faults.reached(FaultPoint.RETURN_IN_HAND);
+            receiveMemory(away.link(), captured, target);
+            faults.reached(FaultPoint.RETURN_RECEIVED);
+        } catch (MoveFailed e) {
+            parkAgain(away, captured, target, e);
+            throw e;
+        } catch (RuntimeException | Error e) {
+            parkAgain(away, captured, target, e);
+            throw new MoveFailed("home-failed", "cannot restore the program at home: " + Failures.describe(e));
+        }
+        progress.phase(MovePhase.COMMIT);
     }
 
     private void receiveMemory(HostLink source, CapturedProcess captured, HomeProcess target) throws MoveFailed {
         progress.phase(MovePhase.STREAM);
-        progress.bytesTotal(PageTransfer.bytes(captured.pageRuns()));
+        progress.bytesTotal(captured.pageRuns().bytes());
         source.sendPages();
         target.layOut(localImage(captured.image()), captured.pageRuns());
         try (FrameStream pages = pagesStream.get(HostLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -150,13 +171,8 @@ final class Homecoming {
     }
 
     /** Turns the process at home into a deputy again after a failure. The body still has the complete program. */
-    private void parkAgain(ManagedProcess.Away away, CapturedProcess captured, HomeProcess target, MoveFailed cause) {
-        try {
-            resumeBody(away, captured, target.parkAgain(captured.image()));
-        } catch (RuntimeException e) {
-            cause.addSuppressed(e);
-            target.close();
-        }
+    private void parkAgain(ManagedProcess.Away away, CapturedProcess captured, HomeProcess target, Throwable cause) {
+        MoveBroken.unlessRolledBack(cause, () -> resumeBody(away, captured, target.parkAgain(captured.image())));
     }
 
     /** Resumes the body on its host, with this deputy to make its calls. */

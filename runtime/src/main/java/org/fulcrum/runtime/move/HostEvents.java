@@ -50,7 +50,13 @@ final class HostEvents implements HostLink.Events {
 
     @Override
     public void deputyEnded(HostLink link) {
-        processes.findByLink(link).ifPresent(processes::removeEnded);
+        processes.findByLink(link).ifPresent(p -> {
+            if (p.isInMove()) {
+                link.release(); // makes the move fail at once; the move then removes the process
+            } else {
+                processes.removeEnded(p);
+            }
+        });
     }
 
     @Override

@@ -24,12 +24,16 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     /** Timeout for each step of a move except the page transfer, in milliseconds. */
     static final long STEP_TIMEOUT_MILLIS = 20_000;
 
+    private static final String HOST_FAILED = "host-failed";
+    private static final int THAW_ATTEMPTS = 3;
+
     private final String node;
     private final ReattachAddress reattachAddress;
     private final FrameStream stream;
     private final Events events;
     private final LinkedBlockingQueue<Frame> answers = new LinkedBlockingQueue<>();
     private volatile boolean readByLoop;
+    private volatile boolean hasLiveCopy;
     private volatile String breakCause = "";
     private volatile String homeCause = "";
     private volatile int endStatus;
@@ -80,6 +84,7 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
         this.reattachAddress = reattachAddress;
         this.stream = stream;
         this.events = events;
+        stream.limit(ImageCodec.MAX_BYTES);
     }
 
     /** Returns the name of the host. */
@@ -94,6 +99,16 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
 
     FrameStream stream() {
         return stream;
+    }
+
+    /** Notes that the journal has committed the move to this host. */
+    void markCommitted() {
+        hasLiveCopy = true;
+    }
+
+    /** Returns whether the move that opened this link was committed. */
+    boolean hasLiveCopy() {
+        return hasLiveCopy;
     }
 
     /** Sets whether a deputy loop reads the stream. */
@@ -138,7 +153,7 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
                 return frame.payload();
             }
             if (frame.type() == Frames.FAILED) {
-                throw new MoveFailed("host-failed", node + " failed at " + text(frame.payload()));
+                throw new MoveFailed(HOST_FAILED, node + " failed at " + text(frame.payload()));
             }
         }
     }
@@ -263,6 +278,21 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     /** Orders the host to send the pages to the target of {@link #connectPages}. */
     void sendPages() throws MoveFailed {
         send(Frames.SEND_PAGES, new byte[0]);
+    }
+
+    /** Orders the host to resume the body. Repeats the order if the host reports an error. */
+    void thawBody() throws MoveFailed {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                send(Frames.THAW, new byte[0]);
+                await(Frames.THAWED, STEP_TIMEOUT_MILLIS);
+                return;
+            } catch (MoveFailed e) {
+                if (attempt == THAW_ATTEMPTS || !e.reason().code().equals(HOST_FAILED)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Informs the host that its body is no longer needed, and closes the stream. */

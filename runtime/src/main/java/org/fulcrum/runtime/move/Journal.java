@@ -22,6 +22,7 @@ import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.Takeover;
 import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
+import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -47,7 +48,7 @@ final class Journal {
 
     private static final int MAX_NAME_BYTES = 256;
     private static final int MAX_WORDS_BYTES = 4096;
-    private static final int MAX_RECORD_BYTES = 64 << 20;
+    private static final int MAX_RECORD_BYTES = ImageCodec.MAX_BYTES + FrameStream.MAX_FRAME_BYTES;
     private static final String TERMS = ".terms";
     private static final List<String> SWITCHES = List.of("on", "off");
 
@@ -149,7 +150,7 @@ final class Journal {
 
     private void write(
             ManagedProcess p, Takeover.Entry kind, long epoch, ProcessImage image, @Nullable AwayLocation away) {
-        FrameWriter writer = Wire.writer()
+        FrameWriter writer = new FrameWriter(MAX_RECORD_BYTES)
                 .putU8(VERSION)
                 .putU8(kind.code())
                 .putInt(p.pid())
@@ -235,6 +236,11 @@ final class Journal {
         } catch (IOException e) {
             LOG.warn(LogEvent.FILE_ERROR, "cannot delete {}: {}", file, e.getMessage());
         }
+    }
+
+    /** Returns the entry of a process. */
+    Entry read(int pid) throws IOException {
+        return decode(Files.readAllBytes(file(pid)));
     }
 
     /** Returns the entries that an earlier runtime has left. Logs and skips files that cannot be read. */

@@ -22,7 +22,6 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
-import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
 import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.linux.HomeProcess;
@@ -30,6 +29,7 @@ import org.fulcrum.runtime.linux.KernelFeatures;
 import org.fulcrum.runtime.linux.NativePrograms;
 import org.fulcrum.runtime.linux.UserFiles;
 import org.fulcrum.runtime.linux.measure.NodeMemory;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
@@ -57,12 +57,13 @@ public final class LiveEngine implements Engine {
     private final Admission admission;
     private final Optional<WarmUp> warmUp;
     private final Mailboxes mailboxes;
-    private final MoveContext context;
+
     private final PostOffice postOffice;
     private final ManagedProcesses processes;
-    private final HostEvents hostEvents;
+
     private final EngineStop engineStop;
     private final Examination examination;
+    private final MovePerformer performer;
     private final ConcurrentLinkedDeque<MoveProgress> activities = new ConcurrentLinkedDeque<>();
     private final AtomicLong moveIds = new AtomicLong();
     private final PauseEstimate pauseEstimate = new PauseEstimate();
@@ -83,24 +84,27 @@ public final class LiveEngine implements Engine {
         mailboxes = new Mailboxes(settings.runDirectory(), settings.nodeName(), settings.site());
         hashes = new FileHashes(settings.stateDirectory());
         fileComparisons = new FileComparisons(hashes, peers, settings.site());
-        guestBodies = new GuestBodies(server, hashes, vessel, mailboxes, this::notifyListener);
+        FaultPoints faults = new FaultPoints(settings.runDirectory());
+        guestBodies = new GuestBodies(server, hashes, vessel, mailboxes, faults::reached, this::notifyListener);
         admission = new Admission(settings, guestBodies, server::port, NodeMemory::availableBytes);
         Journal journal = new Journal(settings.runDirectory());
-        context = new MoveContext(journal, new FaultPoints(settings.runDirectory()), mailboxes, hashes, server);
+        MoveContext context = new MoveContext(journal, faults, mailboxes, hashes, server, guestBodies.promises());
         processes = new ManagedProcesses(
                 settings.nodeName(), journal, mailboxes, this::notifyListener, key -> descendantListener.accept(key));
         IntFunction<CompletableFuture<MoveResult>> bringHome = pid ->
                 move(pid, settings.nodeName(), MoveOrder.PLAIN, processes.isPrivileged(pid), MoveCause.HOMECOMING);
         engineStop = new EngineStop(processes, guestBodies, bringHome);
-        hostEvents = new HostEvents(
+        HostEvents hostEvents = new HostEvents(
                 processes,
                 (process, cause) -> cause.equals(EngineStop.HOST_STOPS)
                         ? engineStop.forceHome(process)
                         : bringHome.apply(process.pid()));
-        new Recovery(context, processes, hostEvents).run();
+        Recovery recovery = new Recovery(context, processes, hostEvents);
+        recovery.run();
         postOffice = new PostOffice(
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
-        examination = new Examination(settings, peers, pauseEstimate, fileComparisons);
+        examination = new Examination(settings, peers, pauseEstimate, fileComparisons, processes::awayCount);
+        performer = new MovePerformer(settings, context, examination, hostEvents, recovery, processes);
         warmUp = settings.warmUp() && KernelFeatures.has(KernelFeature.WAIT_KILLABLE)
                 ? Optional.of(WarmUp.start(
                         hashes,
@@ -237,24 +241,40 @@ public final class LiveEngine implements Engine {
         addActivity(progress);
         CompletableFuture<MoveResult> result = new CompletableFuture<>();
         ManagedProcess moving = process;
-        Thread.ofPlatform().daemon().name("move " + process.key()).start(() -> {
-            MoveResult outcome = perform(moving, node, progress, order);
+        try {
+            Thread.ofPlatform().daemon().name("move " + process.key()).start(() -> {
+                MoveResult outcome = performer.perform(moving, node, progress, order);
+                try {
+                    report(moving, progress, order, cause, outcome);
+                } finally {
+                    result.complete(outcome);
+                }
+            });
+        } catch (OutOfMemoryError noThread) {
+            process.endMove();
+            MoveResult outcome = new MoveResult.RolledBack(Reason.blocker("internal", Failures.describe(noThread)));
             progress.finish(outcome);
-            if (outcome instanceof MoveResult.Moved moved) {
-                pauseEstimate.addMove(moved.cost().bytes(), moved.cost().frozenMillis());
-            }
-            LOG.info(
-                    outcome.succeeded() ? LogEvent.MOVE_DONE : LogEvent.MOVE_FAILED,
-                    "{} -> {}: {}",
-                    moving.key(),
-                    node,
-                    outcome.describe());
-            moveListener.accept(cause, outcome);
-            endedMoveListener.accept(
-                    new EndedMove(progress.snapshot(), order, moving.snapshot(), cause.equals(MoveCause.HOMECOMING)));
             result.complete(outcome);
-        });
+        }
         return result;
+    }
+
+    private void report(
+            ManagedProcess process, MoveProgress progress, MoveOrder order, String cause, MoveResult outcome) {
+        progress.finish(outcome);
+        if (outcome instanceof MoveResult.Moved moved) {
+            pauseEstimate.addMove(moved.cost().bytes(), moved.cost().frozenMillis());
+        }
+        Activity activity = progress.snapshot();
+        LOG.info(
+                outcome.succeeded() ? LogEvent.MOVE_DONE : LogEvent.MOVE_FAILED,
+                "{} -> {}: {}",
+                process.key(),
+                activity.to(),
+                outcome.describe());
+        moveListener.accept(cause, outcome);
+        endedMoveListener.accept(
+                new EndedMove(activity, order, process.snapshot(), cause.equals(MoveCause.HOMECOMING)));
     }
 
     private String process(int pid) {
@@ -263,60 +283,6 @@ public final class LiveEngine implements Engine {
 
     private static CompletableFuture<MoveResult> refused(String code, String text) {
         return CompletableFuture.completedFuture(new MoveResult.Refused(List.of(Reason.blocker(code, text))));
-    }
-
-    private MoveResult perform(ManagedProcess process, String node, MoveProgress progress, MoveOrder order) {
-        try {
-            return performChecked(process, node, progress, order);
-        } catch (OperatorException e) {
-            process.endMove();
-            return new MoveResult.Refused(List.of(Reason.blocker(e.code(), String.valueOf(e.getMessage()))));
-        } catch (RuntimeException e) {
-            LOG.warn(LogEvent.INTERNAL_ERROR, "moving {} failed", process.key(), e);
-            process.endMove();
-            return new MoveResult.RolledBack(Reason.blocker("internal", String.valueOf(e.getMessage())));
-        }
-    }
-
-    private MoveResult performChecked(ManagedProcess process, String node, MoveProgress progress, MoveOrder order)
-            throws OperatorException {
-        ManagedProcess.Away away = process.away();
-        MoveResult result;
-        if (node.equals(settings.nodeName()) && away != null) {
-            result = new Homecoming(process, progress, settings, context).carryOut(away);
-        } else {
-            Examination.Result examined = examination.examineMove(process, node, progress.id(), order);
-            if (!examined.verdict().possible() || examined.reservation().isEmpty()) {
-                process.endMove();
-                if (!process.exists()) {
-                    return resultWithoutProcess(process);
-                }
-                if (examined.verdict().reasons().stream().anyMatch(Finding.ENDED::causes)) {
-                    return new MoveResult.Ended();
-                }
-                return new MoveResult.Refused(examined.verdict().reasons().stream()
-                        .filter(r -> r.severity() == Reason.Severity.BLOCKER)
-                        .toList());
-            }
-            result = new Movement(process, progress, hostEvents, settings.nodeName(), context)
-                    .moveTo(node, examined.reservation().get());
-        }
-        if (process.state() == State.LOST || !process.exists()) {
-            MoveResult lostOrEnded = resultWithoutProcess(process);
-            return result.succeeded() ? result : lostOrEnded;
-        }
-        return result;
-    }
-
-    /**
-     * Returns the result of a move whose process no longer exists: the process was lost with its host, or has ended.
-     */
-    private MoveResult resultWithoutProcess(ManagedProcess process) {
-        if (process.state() == State.LOST) {
-            return new MoveResult.Lost(Reason.blocker("host-lost", "the host " + process.node() + " is gone"));
-        }
-        processes.removeEnded(process);
-        return new MoveResult.Ended();
     }
 
     private void addActivity(MoveProgress progress) {

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.ReadLeases;
 import org.fulcrum.runtime.linux.ResourceLimits;
 import org.fulcrum.runtime.linux.SettingsWatch;
+import org.fulcrum.runtime.linux.Signals;
 import org.fulcrum.runtime.linux.ThreadSignals;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -23,9 +24,13 @@ import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A managed process whose home is this node. Thread-safe: the object's own lock guards its fields. */
 final class ManagedProcess {
+    private static final Logger LOG = LoggerFactory.getLogger(ManagedProcess.class);
+
     /** Time after which a homecoming for changed settings is requested again, in nanoseconds. */
     private static final long SETTINGS_RETRY_NANOS = 10_000_000_000L;
 
@@ -48,6 +53,7 @@ final class ManagedProcess {
     private ProcessTerms terms;
     private @Nullable ReadLeases readLeases;
     private boolean writerReported;
+    private boolean inMove;
     private boolean privilegedAtOrder;
     private @Nullable ThreadSignals signals;
     private ProcessUsage usedAway = ProcessUsage.NONE;
@@ -72,10 +78,10 @@ final class ManagedProcess {
         /** Resumes the program on the host that it was about to leave. */
         void thaw() {
             try {
-                link.send(Frames.THAW, new byte[0]);
-                link.await(Frames.THAWED, HostLink.STEP_TIMEOUT_MILLIS);
-            } catch (MoveFailed hostGone) {
-                // the thread that reads the stream has already noticed that the host is gone
+                link.thawBody();
+            } catch (MoveFailed e) {
+                // If the host is gone, the thread that reads the stream notices it.
+                LOG.debug("no confirmation that a body resumes on {}: {}", link.node(), e.getMessage());
             }
             loop.resumeSignals();
         }
@@ -145,8 +151,12 @@ final class ManagedProcess {
      * Returns true if the registered process still exists. Zombies and later processes with the same pid do not count.
      */
     boolean exists() {
-        return ProcFs.startTime(pid()).map(t -> t == startTicks).orElse(false)
-                && ProcFs.state(pid()).map(s -> s != 'Z' && s != 'X').orElse(false);
+        return ProcFs.isAlive(pid(), startTicks);
+    }
+
+    /** Returns whether the process exists and has not been killed. A killed process takes a moment to end. */
+    boolean survives() {
+        return (ProcFs.pendingSignalMask(pid()) & Signals.bit(Signals.SIGKILL)) == 0 && exists();
     }
 
     /**
@@ -175,6 +185,12 @@ final class ManagedProcess {
 
     synchronized void beginMove(String to) throws ResidencyMachine.OrderRefusedException {
         residency.beginMove(to);
+        inMove = true;
+    }
+
+    /** Returns whether the thread of a move works on the process. Only that thread may then release its resources. */
+    synchronized boolean isInMove() {
+        return inMove;
     }
 
     /**
@@ -279,6 +295,7 @@ final class ManagedProcess {
         Set<ResidencyMachine.HostMessage> events;
         Away current;
         synchronized (this) {
+            inMove = false;
             events = residency.endMove();
             current = away;
         }
@@ -351,6 +368,14 @@ final class ManagedProcess {
 
     synchronized void usedAway(ProcessUsage usage) {
         usedAway = usage;
+    }
+
+    /** Frees the memory that large forwarded calls have needed. */
+    void shrinkBuffers() {
+        Away current = away();
+        if (current != null) {
+            current.loop().shrinkBuffers();
+        }
     }
 
     /** Applies the limit on processor time to a process at home that has used a part of this time on other nodes. */

@@ -26,6 +26,12 @@ import org.slf4j.LoggerFactory;
 final class ManagedProcesses implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ManagedProcesses.class);
     private static final long POLL_INTERVAL_MILLIS = 500;
+    private static final long MAX_POLL_INTERVAL_MILLIS = 2_000;
+
+    /** Time between two polls, as a multiple of the time of one poll. So many processes are polled less often. */
+    private static final long SLEEP_PER_WORK = 10;
+
+    private static final long SHRINK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long LOST_LIFETIME_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final String nodeName;
@@ -183,6 +189,14 @@ final class ManagedProcesses implements AutoCloseable {
         return processes.values();
     }
 
+    /** Returns the number of processes that are away or leaving. */
+    long awayCount() {
+        return all().stream()
+                .map(ManagedProcess::state)
+                .filter(s -> s == State.DEPARTING || s == State.AWAY || s == State.RETURNING)
+                .count();
+    }
+
     /** Returns the number of forwarded calls of all processes, including those that have ended. */
     long forwardedCalls() {
         return forwardedCalls.addAndGet(
@@ -284,16 +298,35 @@ final class ManagedProcesses implements AutoCloseable {
     }
 
     private void watchProcesses() {
+        long shrunkNanos = System.nanoTime();
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                List.copyOf(processes.values()).forEach(this::forgetIfEnded);
-                descendantSearch.poll(processes.values()).forEach(this::manageChild);
-                processes.values().forEach(ManagedProcess::bringHomeIfNeeded);
-                processes.values().forEach(ManagedProcess::enforceProcessorLimit);
-                Thread.sleep(POLL_INTERVAL_MILLIS);
+                long startNanos = System.nanoTime();
+                forEachProcess(this::forgetIfEnded);
+                runLogged(() -> descendantSearch.poll(processes.values()).forEach(this::manageChild));
+                forEachProcess(ManagedProcess::bringHomeIfNeeded);
+                forEachProcess(ManagedProcess::enforceProcessorLimit);
+                if (startNanos - shrunkNanos > SHRINK_INTERVAL_NANOS) {
+                    shrunkNanos = startNanos;
+                    forEachProcess(ManagedProcess::shrinkBuffers);
+                }
+                long workMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                Thread.sleep(Math.clamp(SLEEP_PER_WORK * workMillis, POLL_INTERVAL_MILLIS, MAX_POLL_INTERVAL_MILLIS));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void forEachProcess(Consumer<ManagedProcess> check) {
+        processes.values().forEach(p -> runLogged(() -> check.accept(p)));
+    }
+
+    private static void runLogged(Runnable check) {
+        try {
+            check.run();
+        } catch (RuntimeException | Error e) {
+            LOG.warn(LogEvent.INTERNAL_ERROR, "checking a managed process failed, trying again at the next poll", e);
         }
     }
 
@@ -304,7 +337,7 @@ final class ManagedProcesses implements AutoCloseable {
                 processes.remove(p.pid(), p);
                 lostSince.remove(p.pid());
             }
-        } else if (!p.exists() && p.away() == null) {
+        } else if (p.away() == null && !p.isInMove() && !p.exists()) {
             removeEnded(p);
         }
     }

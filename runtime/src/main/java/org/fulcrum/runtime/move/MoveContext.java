@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.move;
 
+import org.fulcrum.runtime.guest.MemoryPromises;
 import org.fulcrum.runtime.linux.FileHashes;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -12,5 +13,12 @@ import org.fulcrum.runtime.wire.StreamServer;
  * @param mailboxes mailboxes on this node
  * @param hashes identifies the files that programs map
  * @param server stream port of this node
+ * @param promises memory of this node that is promised to moves
  */
-record MoveContext(Journal journal, FaultPoints faults, Mailboxes mailboxes, FileHashes hashes, StreamServer server) {}
+record MoveContext(
+        Journal journal,
+        FaultPoints faults,
+        Mailboxes mailboxes,
+        FileHashes hashes,
+        StreamServer server,
+        MemoryPromises promises) {}

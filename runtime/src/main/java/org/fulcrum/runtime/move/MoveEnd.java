@@ -4,6 +4,7 @@ import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.linux.TraceeEnded;
+import org.fulcrum.runtime.log.Failures;
 
 /** Ends moves and determines their results. */
 final class MoveEnd {
@@ -14,7 +15,7 @@ final class MoveEnd {
         MoveResult carryOut() throws MoveFailed;
     }
 
-    /** Carries out a move and returns its result. If a step fails, ends the move. */
+    /** Carries out a move and returns its result. If a step fails, ends the move. Passes {@link MoveBroken} on. */
     static MoveResult resultOf(ManagedProcess process, Steps steps) {
         try {
             return steps.carryOut();
@@ -24,9 +25,11 @@ final class MoveEnd {
         } catch (TraceeEnded e) {
             process.endMove();
             return new MoveResult.Ended();
-        } catch (RuntimeException e) {
+        } catch (MoveBroken e) {
+            throw e;
+        } catch (RuntimeException | Error e) {
             process.endMove();
-            return new MoveResult.RolledBack(Reason.blocker("internal", String.valueOf(e.getMessage())));
+            return new MoveResult.RolledBack(Reason.blocker("internal", Failures.describe(e)));
         }
     }
 

@@ -46,8 +46,12 @@ final class Movement {
             try {
                 carryOut(link, reservation);
                 return MoveEnd.succeed(process, progress);
-            } catch (MoveFailed | RuntimeException e) {
-                link.release(); // otherwise, a running body would wait up to 300 s for its home node
+            } catch (MoveFailed | RuntimeException | Error e) {
+                if (link.hasLiveCopy() && process.survives()) {
+                    link.close(); // the repair connects to the body again
+                } else {
+                    link.release(); // otherwise, a running body would wait for its home node until the timeout
+                }
                 throw e;
             }
         });

@@ -7,7 +7,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
-import org.fulcrum.runtime.linux.PageTransfer;
 import org.fulcrum.runtime.linux.ResourceLimits;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
@@ -84,7 +83,7 @@ final class NewBody {
     void layOut(CapturedProcess captured) throws MoveFailed {
         earliestRunNanos = System.nanoTime() + clockLagNanos;
         progress.phase(MovePhase.STREAM);
-        progress.bytesTotal(PageTransfer.bytes(captured.pageRuns()));
+        progress.bytesTotal(captured.pageRuns().bytes());
         link.send(Frames.REBUILD, ImageCodec.capturedProcess(captured));
         link.await(Frames.LAID_OUT, HostLink.STEP_TIMEOUT_MILLIS);
     }

@@ -9,7 +9,6 @@ import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.DescriptorTable;
-import org.fulcrum.runtime.linux.PageTransfer;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -21,6 +20,9 @@ import org.fulcrum.runtime.wire.Frames;
  * Everything else goes through the home node. One instance carries out one move, on one thread.
  */
 final class OnwardMove {
+    /** Slowest transfer of pages for which the home node waits: 1 MB/s. The hosts notice a stalled transfer. */
+    private static final long MIN_BYTES_PER_MILLI = 1_000;
+
     private final ManagedProcess process;
     private final MoveProgress progress;
     private final NewBody body;
@@ -41,6 +43,7 @@ final class OnwardMove {
 
     /** Carries out the move. If a step fails, the program resumes on the host that it was about to leave. */
     void carryOut(ManagedProcess.Away away) throws MoveFailed {
+        ProcessImage image;
         try {
             NewBody.PagesAddress target = body.pagesAddress();
             away.link().connectPages(target.host(), target.port(), target.token());
@@ -60,12 +63,21 @@ final class OnwardMove {
             faults.reached(FaultPoint.ONWARD_READY);
             body.run(process.pid(), descriptors.join().signalfdMask());
             faults.reached(FaultPoint.ONWARD_RUNNING);
-            commit(away, captured.image());
-            faults.reached(FaultPoint.ONWARD_COMMITTED);
-            away.link().release();
-        } catch (MoveFailed | RuntimeException e) {
-            away.thaw();
+            image = captured.image();
+            link.failIfHostGone();
+            journal.recordAway(process, process.epoch() + 1, image, body.location(Stage.PARKED));
+            link.markCommitted();
+        } catch (MoveFailed | RuntimeException | Error e) {
+            MoveBroken.unlessRolledBack(e, away::thaw);
             throw e;
+        }
+        try {
+            switchToNewHost(away, image);
+            faults.reached(FaultPoint.ONWARD_COMMITTED);
+        } catch (RuntimeException | Error e) {
+            throw new MoveBroken(e);
+        } finally {
+            away.link().release();
         }
     }
 
@@ -93,15 +105,13 @@ final class OnwardMove {
 
     private void sendPages(HostLink source, CapturedProcess captured) throws MoveFailed {
         source.sendPages();
-        long bytes = PageTransfer.bytes(captured.pageRuns());
-        source.await(Frames.PAGES_SENT, HostLink.STEP_TIMEOUT_MILLIS + bytes / 1_000_000);
+        long bytes = captured.pageRuns().bytes();
+        source.await(Frames.PAGES_SENT, HostLink.STEP_TIMEOUT_MILLIS + bytes / MIN_BYTES_PER_MILLI);
         progress.bytesDone(bytes);
     }
 
-    private void commit(ManagedProcess.Away former, ProcessImage image) throws MoveFailed {
-        link.failIfHostGone();
+    private void switchToNewHost(ManagedProcess.Away former, ProcessImage image) {
         Journal.AwayLocation location = body.location(Stage.PARKED);
-        journal.recordAway(process, process.epoch() + 1, image, location);
         link.readByLoop(true);
         process.commit(new ManagedProcess.Away(former.deputy(), former.loop(), link, image, location));
         switchLoop(former, image, location);

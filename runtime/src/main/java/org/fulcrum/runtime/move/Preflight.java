@@ -53,6 +53,7 @@ final class Preflight {
             writtenFileBlocker(pid, mappings).ifPresent(reasons::add);
             reasons.addAll(descriptorBlockers(DescriptorTable.read(pid)));
             checkTimers(pid, reasons);
+            reasons.addAll(Limits.ofProcess(pid, mappings, anonymousBytes(pid)));
         } catch (IOException gone) {
             if (!Files.exists(Path.of("/proc/" + pid))) {
                 return Optional.empty();

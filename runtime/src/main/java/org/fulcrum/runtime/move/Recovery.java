@@ -5,6 +5,9 @@ import java.net.ConnectException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.residency.Takeover;
@@ -26,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes over the processes that an earlier runtime of this node managed when it died. This happens when the new runtime
- * starts.
+ * starts. A process whose move has broken off is taken over in the same way.
  */
 final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
@@ -38,12 +41,16 @@ final class Recovery {
     static final long HOST_TIMEOUT_MILLIS = 20_000;
 
     private static final long RETRY_MILLIS = 500;
+    private static final int REPAIR_ATTEMPTS = 10;
 
     private final MoveContext context;
     private final Journal journal;
     private final Mailboxes mailboxes;
     private final ManagedProcesses processes;
     private final HostLink.Events events;
+
+    /** Limits the takeovers in progress. A host drops connections if more than 128 handshakes are unfinished. */
+    private final Semaphore places = new Semaphore(64);
 
     Recovery(MoveContext context, ManagedProcesses processes, HostLink.Events events) {
         this.context = context;
@@ -84,46 +91,97 @@ final class Recovery {
     }
 
     private Thread startTakeOver(Journal.Entry entry) {
-        return Thread.ofPlatform()
-                .daemon()
-                .name("recovery " + entry.pid())
-                .start(() -> takeOver(entry, Takeover.of(entry.kind(), exists(entry))));
+        places.acquireUninterruptibly();
+        return Thread.ofPlatform().daemon().name("recovery " + entry.pid()).start(() -> {
+            try {
+                takeOver(entry);
+            } finally {
+                places.release();
+            }
+        });
     }
 
     private static boolean exists(Journal.Entry entry) {
         return ProcFs.startTime(entry.pid()).equals(Optional.of(entry.startTicks()));
     }
 
-    private void takeOver(Journal.Entry entry, Takeover action) {
-        if (action == Takeover.FORGET) {
+    private void takeOver(Journal.Entry entry) {
+        if (Takeover.of(entry.kind(), exists(entry)) == Takeover.FORGET) {
             LOG.warn(LogEvent.PROGRAM_ENDED, "process {} ended while this node's runtime was down", entry.pid());
             journal.forget(entry.pid());
             return;
         }
         ManagedProcess process = processes.takeOver(entry);
         try {
-            switch (action) {
-                case FORGET, KEEP -> {}
-                case RESTORE -> {
-                    HomeProcess.restore(entry.image(), journal.crashRecord(process, entry.epoch()));
-                    mailboxes.unseal(process.key(), process.uid()); // after an interrupted move away from home
-                    mailboxes.showMailbox(process.key(), process.uid()); // after a move home that was already committed
-                    LOG.warn(
-                            LogEvent.PROGRAM_RECOVERED,
-                            "{}: move interrupted by a restart of the runtime; continuing at home",
-                            process.key());
-                }
-                case ASK_HOST -> reattach(process, entry, Objects.requireNonNull(entry.away()));
-            }
+            resume(process, entry);
             process.endMove();
-        } catch (IOException e) {
-            processes.markLost(process, entry.node(process.key().home()), String.valueOf(e.getMessage()));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.error(
                     LogEvent.INTERNAL_ERROR,
                     "cannot take over {} after a restart of this node's runtime",
                     process.key(),
                     e);
+        }
+    }
+
+    /**
+     * Resumes a process where the journal says that it is, after its move has broken off. Returns when the program
+     * runs, has ended or is lost. The caller must end the move.
+     */
+    void repair(ManagedProcess process) {
+        for (int attempt = 1; process.survives(); attempt++) {
+            try {
+                Journal.Entry entry = journal.read(process.pid());
+                disconnect(process, entry);
+                if (entry.epoch() > process.epoch()) {
+                    process.commit(null);
+                }
+                resume(process, entry);
+                return;
+            } catch (IOException | RuntimeException | Error e) {
+                if (attempt == REPAIR_ATTEMPTS) {
+                    LOG.error(
+                            LogEvent.INTERNAL_ERROR,
+                            "cannot resume {} after its move; a restart of the runtime tries again",
+                            process.key(),
+                            e);
+                    return;
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+            }
+        }
+    }
+
+    /** Closes everything that serves the deputy, as the death of the runtime would. */
+    private static void disconnect(ManagedProcess process, Journal.Entry entry) {
+        ManagedProcess.Away away = process.away();
+        if (away == null) {
+            return;
+        }
+        process.setAway(null); // from now on, events of the host are ignored
+        if (entry.epoch() > process.epoch()) {
+            away.link().release();
+        } else {
+            away.link().close();
+        }
+        away.loop().stop();
+        away.deputy().close();
+    }
+
+    private void resume(ManagedProcess process, Journal.Entry entry) {
+        try {
+            switch (Takeover.of(entry.kind(), true)) {
+                case FORGET, KEEP -> {}
+                case RESTORE -> {
+                    HomeProcess.restore(entry.image(), journal.crashRecord(process, entry.epoch()));
+                    mailboxes.unseal(process.key(), process.uid()); // after an interrupted move away from home
+                    mailboxes.showMailbox(process.key(), process.uid()); // after a move home that was already committed
+                    LOG.warn(LogEvent.PROGRAM_RECOVERED, "{}: move interrupted; continuing at home", process.key());
+                }
+                case ASK_HOST -> reattach(process, entry, Objects.requireNonNull(entry.away()));
+            }
+        } catch (IOException e) {
+            processes.markLost(process, entry.node(process.key().home()), String.valueOf(e.getMessage()));
         }
     }
 
@@ -165,7 +223,7 @@ final class Recovery {
         }
         LOG.info(
                 LogEvent.PROGRAM_RECOVERED,
-                "{}: reconnected to the body on {}; its calls waited while this node's runtime was down",
+                "{}: reconnected to the body on {}; its calls waited meanwhile",
                 process.key(),
                 location.node());
     }

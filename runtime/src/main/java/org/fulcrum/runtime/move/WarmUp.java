@@ -119,7 +119,8 @@ final class WarmUp implements AutoCloseable {
     private final class Loopback implements AutoCloseable, HostLink.Events {
         private final StreamServer server = new StreamServer(InetAddress.getLoopbackAddress(), 0, credentials());
         private final Mailboxes mailboxes = new Mailboxes(runDirectory, HOME, HOME);
-        private final GuestBodies guestBodies = new GuestBodies(server, hashes, vesselProgram, mailboxes, () -> {});
+        private final GuestBodies guestBodies =
+                new GuestBodies(server, hashes, vesselProgram, mailboxes, point -> {}, () -> {});
         private final EngineSettings settings = new EngineSettings(
                 HOME,
                 HOME,
@@ -131,8 +132,13 @@ final class WarmUp implements AutoCloseable {
                 CpuFeatures.NONE,
                 Set.of(),
                 false);
-        private final MoveContext context =
-                new MoveContext(new Journal(runDirectory), new FaultPoints(runDirectory), mailboxes, hashes, server);
+        private final MoveContext context = new MoveContext(
+                new Journal(runDirectory),
+                new FaultPoints(runDirectory),
+                mailboxes,
+                hashes,
+                server,
+                guestBodies.promises());
         private final Admission admission =
                 new Admission(settings, guestBodies, server::port, NodeMemory::availableBytes);
         private final Idler idler;

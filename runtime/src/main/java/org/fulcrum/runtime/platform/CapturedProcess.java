@@ -11,15 +11,15 @@ import java.util.List;
  *     pages
  * @param usage processor time and other resources that the process has used
  */
-public record CapturedProcess(ProcessImage image, List<PageRun> pageRuns, List<Vma> wholeMappings, ProcessUsage usage) {
-    /** Copies the lists. */
+public record CapturedProcess(ProcessImage image, PageRuns pageRuns, List<Vma> wholeMappings, ProcessUsage usage) {
+    /** Copies the list. */
     public CapturedProcess {
-        pageRuns = List.copyOf(pageRuns);
+
         wholeMappings = List.copyOf(wholeMappings);
     }
 
     /** Creates a captured process whose used resources are unknown. */
-    public CapturedProcess(ProcessImage image, List<PageRun> runs, List<Vma> whole) {
+    public CapturedProcess(ProcessImage image, PageRuns runs, List<Vma> whole) {
         this(image, runs, whole, ProcessUsage.NONE);
     }
 }

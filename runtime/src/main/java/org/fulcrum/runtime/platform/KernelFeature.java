@@ -24,7 +24,7 @@ public enum KernelFeature {
     SYNC_WAKE_UP(
             "sync-wake-up", "6.6", Need.FASTER, "without it, forwarded calls take longer on nodes with few processors"),
     /** The request PAGEMAP_SCAN, which finds changed pages. */
-    PAGEMAP_SCAN("pagemap-scan", "6.7", Need.FASTER, "without it, moves take longer and also send pages of zeros"),
+    PAGEMAP_SCAN("pagemap-scan", "6.7", Need.FASTER, "without it, moves take longer"),
     /** A vdso(7) whose functions guests can use directly. */
     VDSO("vdso", "5.0", Need.FASTER, "without it, guests read the clocks through a copy of their home node's vdso"),
     /** The request PR_TIMER_CREATE_RESTORE_IDS, which creates a timer with a given number. */
@@ -33,6 +33,8 @@ public enum KernelFeature {
             "6.15",
             Need.FASTER,
             "without it, a move creates many temporary timers to restore the number of one timer"),
+    /** The advice MADV_DONTNEED_LOCKED, which frees locked pages. */
+    FREE_LOCKED("free-locked", "5.18", Need.FASTER, "without it, a deputy must unlock its memory before it frees it"),
     /** The system call {@code mseal(2)}, which forbids further changes to a mapping. */
     MSEAL("mseal", "6.10", Need.SOME_GUESTS, "without it, the node accepts no programs with sealed memory");
 

@@ -36,7 +36,7 @@ public final class ProtectionOverrides {
      * @param runs the pages, sorted by address
      * @param mappings all mappings, sorted by address
      */
-    public static List<ProtectedRange> of(int access, List<PageRun> runs, List<Vma> mappings) {
+    public static List<ProtectedRange> of(int access, Iterable<PageRun> runs, List<Vma> mappings) {
         List<ProtectedRange> ranges = new ArrayList<>();
         int at = 0;
         for (PageRun run : runs) {

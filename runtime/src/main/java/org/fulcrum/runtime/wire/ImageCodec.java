@@ -12,6 +12,7 @@ import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessSettings;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -25,6 +26,9 @@ import org.fulcrum.runtime.platform.Vma;
  * Encodes and decodes the image of a process, for moves and for the journal. Numbers are little-endian. Thread-safe.
  */
 public final class ImageCodec {
+    /** Max size of an encoded image, in bytes. The limits of a program keep its image below this size. */
+    public static final int MAX_BYTES = 256 << 20;
+
     private static final int TIMER_BYTES = 40;
     private static final int OPEN_MEMORY_BYTES = 24;
 
@@ -32,7 +36,7 @@ public final class ImageCodec {
 
     /** Encodes a captured process for a move. */
     public static byte[] capturedProcess(CapturedProcess c) {
-        FrameWriter w = Wire.writer();
+        FrameWriter w = new FrameWriter(MAX_BYTES);
         usage(w, c.usage().total());
         w.putInt(c.usage().threads().size());
         c.usage().threads().forEach((tid, usage) -> usage(w.putInt(tid), usage));
@@ -121,6 +125,14 @@ public final class ImageCodec {
         return runs;
     }
 
+    private static PageRuns pageRuns(FrameReader r) throws FrameException {
+        try {
+            return PageRuns.decode(r.bytes(MAX_BYTES));
+        } catch (IllegalArgumentException e) {
+            throw new FrameException(FrameException.Problem.BAD_VALUE, "invalid list of pages: " + e.getMessage());
+        }
+    }
+
     private static void usage(FrameWriter w, ResourceUsage u) {
         w.putLong(u.clockNanos()).putLong(u.userMicros()).putLong(u.systemMicros());
         w.putLong(u.maxResidentKilobytes());
@@ -144,8 +156,8 @@ public final class ImageCodec {
      * deputy.
      */
     public static byte[] journalImage(ProcessImage image) {
-        FrameWriter w = Wire.writer();
-        state(w, new CapturedProcess(image, List.of(), List.of()));
+        FrameWriter w = new FrameWriter(MAX_BYTES);
+        state(w, new CapturedProcess(image, PageRuns.NONE, List.of()));
         return w.payload();
     }
 
@@ -161,7 +173,7 @@ public final class ImageCodec {
         w.putBytes(p.auxiliaryVector());
         blocks(w, p.pending());
         w.putString(p.name());
-        runs(w, c.pageRuns());
+        w.putBytes(c.pageRuns().encoded());
         mappings(w, c.wholeMappings());
         p.threads().forEach(t -> scheduling(w, t.scheduling()));
         w.putLong(p.clockNanos());
@@ -195,7 +207,7 @@ public final class ImageCodec {
         byte[] auxv = r.bytes(Wire.MAX_BLOCK_BYTES);
         List<byte[]> pending = blocks(r);
         String name = r.string(Wire.MAX_TEXT_BYTES);
-        List<PageRun> runs = runs(r);
+        PageRuns runs = pageRuns(r);
         List<Vma> whole = mappings(r);
         for (int i = 0; withScheduling && i < threads.size(); i++) {
             threads.set(i, threads.get(i).withScheduling(scheduling(r)));

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.StreamSocket;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
@@ -139,7 +140,7 @@ public final class StreamServer implements AutoCloseable {
                 String address = socket.peerAddress();
                 pending.add(address, socket)
                         .ifPresent(busiest -> refusals.refused(busiest, "too many unfinished handshakes"));
-                Thread.ofPlatform().daemon().name("stream").start(() -> handle(socket, address));
+                startHandler(socket, address);
             } catch (IOException e) {
                 if (!closed) {
                     LOG.warn(
@@ -149,6 +150,16 @@ public final class StreamServer implements AutoCloseable {
                     pause();
                 }
             }
+        }
+    }
+
+    private void startHandler(StreamSocket socket, String address) throws IOException {
+        try {
+            Thread.ofPlatform().daemon().name("stream").start(() -> handle(socket, address));
+        } catch (OutOfMemoryError noThread) {
+            pending.remove(address, socket);
+            socket.close();
+            throw new IOException(noThread.getMessage(), noThread);
         }
     }
 
@@ -178,8 +189,8 @@ public final class StreamServer implements AutoCloseable {
         pending.remove(address, socket);
         try {
             acceptor.opened(stream);
-        } catch (IOException e) {
-            LOG.warn(LogEvent.NETWORK_ERROR, "stream port: connection closed: {}", e.getMessage());
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.warn(LogEvent.NETWORK_ERROR, "stream port: connection closed: {}", Failures.describe(e));
             stream.close();
         }
     }

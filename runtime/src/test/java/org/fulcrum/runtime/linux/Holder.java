@@ -6,12 +6,11 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.linux.DeputyParking.Deputy;
-import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.wire.ImageCodec;
@@ -62,8 +61,8 @@ public final class Holder implements HomeProcess.CrashRecord {
         }
     }
 
-    private static List<PageRun> sendPages(HomeProcess process, ProcessImage image, int port) throws IOException {
-        List<PageRun> runs = process.changedPages(image, Map.of());
+    private static PageRuns sendPages(HomeProcess process, ProcessImage image, int port) throws IOException {
+        PageRuns runs = process.changedPages(image, Map.of());
         try (StreamSocket socket = StreamSocket.connect(InetAddress.getLoopbackAddress(), port, TIMEOUT_MILLIS)) {
             process.send(socket, runs, bytes -> {});
         }
@@ -73,7 +72,7 @@ public final class Holder implements HomeProcess.CrashRecord {
     private static void leaveAndComeHome(int pid, Holder crashRecord, int port, long lifeMicros) throws IOException {
         HomeProcess leaving = HomeProcess.freeze(pid);
         ProcessImage image = leaving.capture(crashRecord);
-        List<PageRun> runs = sendPages(leaving, image, port);
+        PageRuns runs = sendPages(leaving, image, port);
         Deputy deputy = leaving.park(image);
         LockSupport.parkNanos(AWAY_NANOS);
         HomeProcess returning = HomeProcess.unpark(deputy, image);

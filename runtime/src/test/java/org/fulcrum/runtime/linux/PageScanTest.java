@@ -36,7 +36,9 @@ class PageScanTest {
                 used.add(new PageRun(page, page + PAGE_BYTES));
             }
             Vma v = new Vma(start, start + BYTES, Vma.READ | Vma.WRITE, false, 0, "00:00", 0, "");
-            assertEquals(used, PageScan.changedPages(pid, List.of(v), Map.of()));
+            assertEquals(
+                    used,
+                    PageScan.changedPages(pid, List.of(v), Map.of()).stream().toList());
         } finally {
             Kernel.call(Nr.MUNMAP, start, BYTES);
         }
@@ -59,7 +61,9 @@ class PageScanTest {
                     .filter(v -> v.path().contains("page-scan-test"))
                     .toList();
             assertEquals(2, mappings.size());
-            assertEquals(2 * PAGE_BYTES, PageTransfer.bytes(PageScan.changedPages(pid, mappings, Map.of())));
+            assertEquals(
+                    2 * PAGE_BYTES,
+                    PageScan.changedPages(pid, mappings, Map.of()).bytes());
         } finally {
             Kernel.call(Nr.MUNMAP, first, 3 * PAGE_BYTES);
             Kernel.call(Nr.MUNMAP, second, 4 * PAGE_BYTES);

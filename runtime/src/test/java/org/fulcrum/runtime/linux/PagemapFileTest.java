@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;
 import org.junit.jupiter.api.Test;
 
@@ -44,9 +45,17 @@ class PagemapFileTest {
                     new PageRun(start + (PAGES - 1) * PAGE, start + PAGES * PAGE));
             written.forEach(run -> self.writeToPages(run.start(), run.end()));
             assertFalse(PagemapFile.emptyMappings(pid).contains(start));
-            List<PageRun> found = new ArrayList<>();
-            PagemapFile.scan(self.pagemap(), vma(start, start + PAGES * PAGE), found);
-            assertEquals(written, found);
+            NativeMemory zeros = new NativeMemory(Long.BYTES);
+            zeros.copyFrom(0, start + 2 * PAGE, Long.BYTES);
+            zeros.copyFrom(0, start + 100_000 * PAGE, Long.BYTES);
+            PageRuns.Builder found = new PageRuns.Builder();
+            try (PagemapFile pagemap = new PagemapFile(self.pagemap())) {
+                pagemap.scan(vma(start, start + PAGES * PAGE), found);
+            }
+            List<PageRun> runs = found.build().stream().toList();
+            // Only root can recognize the pages that were only read.
+            assertTrue(runs.containsAll(written), runs::toString);
+            assertEquals(written.size() + (DefaultPaths.uid() == 0 ? 0 : 2), runs.size(), runs::toString);
         } finally {
             Kernel.call(Nr.MUNMAP, guarded, (PAGES + 2) * PAGE);
         }

@@ -46,7 +46,7 @@ class UsageHooksTest {
     }
 
     private static void setRawLead(int pid, long leadNanos) {
-        try (Tracer tracer = new Tracer("test")) {
+        try (Tracer tracer = Tracer.atHome(pid)) {
             TracedProcess process = new TracedProcess(tracer.ptrace(), pid, pid);
             tracer.run(() -> {
                 process.seizeAll(Ptrace.OPTIONS_HOME);

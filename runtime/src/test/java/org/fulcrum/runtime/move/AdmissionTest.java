@@ -37,7 +37,12 @@ class AdmissionTest {
     AdmissionTest(@TempDir Path run) throws IOException {
         server = new StreamServer(InetAddress.getLoopbackAddress(), 0, Credentials.off(Identity.node("a", "n2")));
         GuestBodies host = new GuestBodies(
-                server, new FileHashes(run), Path.of("/nonexistent"), new Mailboxes(run, "n2", "a"), () -> {});
+                server,
+                new FileHashes(run),
+                Path.of("/nonexistent"),
+                new Mailboxes(run, "n2", "a"),
+                point -> {},
+                () -> {});
         EngineSettings settings = new EngineSettings(
                 "n2",
                 "a",

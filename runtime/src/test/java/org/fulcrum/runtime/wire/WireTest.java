@@ -20,6 +20,7 @@ import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessSettings;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -77,7 +78,7 @@ class WireTest {
         ResourceUsage used = new ResourceUsage(5, 6, 7, 8, Collections.nCopies(ResourceUsage.COUNTS, 9L));
         return new CapturedProcess(
                 image,
-                List.of(new PageRun(0x1000, 0x2000)),
+                PageRuns.of(new PageRun(0x1000, 0x2000)),
                 List.of(code),
                 new ProcessUsage(used, Map.of(57, used.plus(used)), new MemoryPeaks(11, 10)));
     }

@@ -14,8 +14,13 @@ import org.fulcrum.runtime.linux.KernelText;
 public record NodeMemory(long totalBytes, long freeBytes) {
     /** Returns the memory that programs can get now without swapping, in bytes; 0 if unknown. */
     public static long availableBytes() {
+        return now().freeBytes();
+    }
+
+    /** Returns the memory of this node now. */
+    public static NodeMemory now() {
         Path proc = Path.of("/proc");
-        return read(proc, new CgroupLimits(proc)).freeBytes();
+        return read(proc, new CgroupLimits(proc));
     }
 
     /** Returns the memory within the control groups of a process. */

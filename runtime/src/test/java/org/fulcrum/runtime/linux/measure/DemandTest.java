@@ -68,14 +68,12 @@ class DemandTest {
     }
 
     @Test
-    void timesOfManyThreadsAreScaledUpFromSample() throws IOException {
-        int threads = 2 * ThreadTimes.MAX_THREADS;
-        for (int tid = 1; tid <= threads; tid++) {
-            writeThreadTimes(7, tid, 100, 200);
+    void fewBusyThreadsAmongManySleepingOnesCountExactly() throws IOException {
+        for (int tid = 1; tid <= 600; tid++) {
+            boolean busy = tid % 250 == 0;
+            writeThreadTimes(7, tid, busy ? 100 : 0, busy ? 200 : 0);
         }
-        ThreadTimes.Times times = new ThreadTimes().sinceLast(proc.resolve("7"));
-        assertEquals(new ThreadTimes.Times(threads * 100L * MILLI, threads * 200L * MILLI), times);
-        assertEquals(threads * 300.0 * MILLI, times.demand(threads * 100L * MILLI));
+        assertEquals(new ThreadTimes.Times(200 * MILLI, 400 * MILLI), new ThreadTimes().sinceLast(proc.resolve("7")));
     }
 
     @Test
