@@ -298,7 +298,7 @@ int main(void)
 	close(runtime);
 	channel_adopt(connection);
 	owner_become((int)order.count - OWNER, words + OWNER);
-	(void)!write(STDOUT_FILENO, "\n", 1);
+	dprintf(STDOUT_FILENO, "%d\n", (int)getpid());
 	if (!channel_accept(words[KEY]))
 		err(EX_NOPERM, "refused a job, because the TLS handshake with its caller has failed");
 	append(&arguments, "fulcrum-run");

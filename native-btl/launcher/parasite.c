@@ -13,7 +13,7 @@
  *   +0x100 finish    finishes a call that a move has interrupted; copied into the program's own memory
  *
  * When the runtime dies, the threads that it controlled sleep. A new runtime can then take them over. If no new runtime
- * comes within 300 s, the process is killed: it cannot continue without a runtime, and its parent must not wait
+ * comes within the timeout, the process is killed: it cannot continue without a runtime, and its parent must not wait
  * forever.
  */
 #include "parasite.h"
@@ -50,10 +50,11 @@ static inline long execute(const struct parasite_call *c)
 
 __attribute__((used, noreturn)) void parasite_orphan(void)
 {
+    volatile int milliseconds = PARASITE_ORPHAN_MILLISECONDS;
     struct {
         long seconds;
         long nanoseconds;
-    } remaining = {PARASITE_ORPHAN_SECONDS, 0};
+    } remaining = {milliseconds / 1000, 0};
     while (call6(NR_nanosleep, (long)&remaining, (long)&remaining, 0, 0, 0, 0) == -EINTR)
         ;
     for (;;)
@@ -212,7 +213,7 @@ __attribute__((used, noreturn)) void parasite_listen(struct parasite_control *co
 
 /*
  * One syscall instruction. The code behind it does the same as parasite_orphan: if no new runtime comes within
- * PARASITE_ORPHAN_SECONDS, it kills the process. This code uses no stack, because the memory below a thread's stack
+ * the timeout, it kills the process. This code uses no stack, because the memory below a thread's stack
  * pointer still belongs to the program (its red zone). This code is also copied to other places, so it refers to
  * nothing outside of itself.
  */
@@ -236,7 +237,7 @@ __attribute__((naked, used, section(".entry.0site"))) void site_entry(void)
             "syscall\n\t" /* kill(getpid(), SIGKILL) */
             "jmp parasite_shelter"
             :
-            : "i"(PARASITE_ORPHAN_SECONDS * 1000), "i"(NR_poll), "i"(NR_getpid), "i"(SIGKILL), "i"(NR_kill));
+            : "i"(PARASITE_ORPHAN_MILLISECONDS), "i"(NR_poll), "i"(NR_getpid), "i"(SIGKILL), "i"(NR_kill));
 }
 
 /*

@@ -9,8 +9,11 @@
 #define PARASITE_SPAWN (-1)
 #define PARASITE_REQUEUE (-2)
 #define PARASITE_SIGINFO_BYTES 128
-/* Time that a process without a runtime waits for a new runtime, in seconds. Then the process is killed. */
-#define PARASITE_ORPHAN_SECONDS 300
+/*
+ * Time that a process without a runtime waits for a new runtime. Then the process is killed. The runtime finds this
+ * number in the code, and replaces it by timeout.reconnect (Parasite.java).
+ */
+#define PARASITE_ORPHAN_MILLISECONDS 300000
 
 #define PARASITE_LOG_RECORDS 32
 #define PARASITE_LOG_FULL_MILLISECONDS 1

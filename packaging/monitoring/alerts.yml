@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: "The node at {{ $labels.instance }} does not answer."
-          description: "Its programs on other nodes die after five minutes without it. Run `fulcrum doctor` there."
+          description: "Its programs on other nodes end after timeout.reconnect without it; other programs may still run. Run `fulcrum doctor` there."
 
       - alert: FulcrumProgramLost
         expr: fulcrum_programs{state="lost"} > 0
@@ -18,6 +18,24 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has lost programs with their host."
           description: "`fulcrum ps` shows them for five minutes, and `journalctl -u fulcrum` shows the cause."
+
+      - alert: FulcrumNodeNotResponding
+        expr: fulcrum_nodes_not_responding > 0
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} gets no answer from a node of its site."
+          description: "`fulcrum nodes` names the node. Its programs may still run; do not start them again yet."
+
+      - alert: FulcrumProgramsUnreachable
+        expr: fulcrum_programs_unreachable > 0
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach some of its programs."
+          description: "They continue if their host answers within timeout.peer. `fulcrum ps` shows them."
 
       - alert: FulcrumClusterSplit
         expr: |

@@ -1,4 +1,4 @@
-# For `promtool test rules`: all eight alerts fire for the node "bad", and none for the node "good".
+# For `promtool test rules`: all ten alerts fire for the node "bad", and none for the node "good".
 rule_files: [../../../monitoring/alerts.yml]
 tests:
   - interval: 1m
@@ -7,6 +7,10 @@ tests:
       - {series: 'up{job="fulcrum",instance="good"}', values: '1+0x60'}
       - {series: 'fulcrum_programs{job="fulcrum",instance="bad",state="lost"}', values: '1+0x60'}
       - {series: 'fulcrum_programs{job="fulcrum",instance="good",state="lost"}', values: '0+0x60'}
+      - {series: 'fulcrum_nodes_not_responding{job="fulcrum",instance="bad"}', values: '1+0x60'}
+      - {series: 'fulcrum_nodes_not_responding{job="fulcrum",instance="good"}', values: '0+0x60'}
+      - {series: 'fulcrum_programs_unreachable{job="fulcrum",instance="bad"}', values: '1+0x60'}
+      - {series: 'fulcrum_programs_unreachable{job="fulcrum",instance="good"}', values: '0+0x60'}
       - {series: 'fulcrum_node_info{job="fulcrum",instance="bad",site="a"}', values: '1+0x60'}
       - {series: 'fulcrum_node_info{job="fulcrum",instance="good",site="a"}', values: '1+0x60'}
       - {series: 'fulcrum_nodes{job="fulcrum",instance="bad",state="open"}', values: '1+0x60'}
@@ -28,4 +32,4 @@ tests:
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertstate="firing"})
         eval_time: 50m
-        exp_samples: [{labels: '{instance="bad"}', value: 8}]
+        exp_samples: [{labels: '{instance="bad"}', value: 10}]

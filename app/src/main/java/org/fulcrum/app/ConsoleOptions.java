@@ -138,7 +138,7 @@ final class ConsoleOptions {
                 firstSet(name, file.getProperty("node.name"), defaultName()),
                 firstSet(cluster, file.getProperty("cluster.name"), "fulcrum"),
                 firstSet(bind, file.getProperty("bind.address"), "auto"),
-                port(file.getProperty("cluster.port", "0")),
+                port(firstSet(null, file.getProperty("cluster.port"), "0")),
                 seedList,
                 key()));
     }
@@ -174,6 +174,7 @@ final class ConsoleOptions {
                 properties.load(reader);
             }
         }
+        properties.replaceAll((key, value) -> ConnectionSettings.withoutComment((String) value));
         return properties;
     }
 

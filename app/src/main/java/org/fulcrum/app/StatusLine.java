@@ -38,7 +38,7 @@ final class StatusLine extends HBox {
     void show(SnapshotIndex cluster) {
         ClusterSnapshot snapshot = cluster.snapshot();
         long nodes = cluster.nodes().stream()
-                .filter(node -> !cluster.isDead(node.name()))
+                .filter(node -> !cluster.isDown(node.name()))
                 .count();
         String sites = snapshot.sites().size() < 2
                 ? ""

@@ -42,6 +42,16 @@ class ConsoleOptionsTest {
     }
 
     @Test
+    void commentsInTheConfigurationFileAreNoValues(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("console.properties");
+        Files.writeString(file, "node.name=desk # mine\ncluster.name= # hall\nseeds=a # b, c\ncluster.port= # 7900\n");
+
+        assertEquals(
+                new ConnectionSettings("desk", "fulcrum", "auto", 0, List.of("a")),
+                parse("--config", file.toString()).settings().orElseThrow());
+    }
+
+    @Test
     void anInvalidOrMissingConfigurationFileThrowsAnIOException(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("console.properties");
         Files.writeString(file, "seeds = a\ncluster.port = many\n");

@@ -30,7 +30,7 @@ public final class Chaos {
             System.exit(0);
         }
         Tally tally;
-        try (ChaosLab lab = new ChaosLab(options.vm())) {
+        try (ChaosLab lab = new ChaosLab(options)) {
             tally = new ChaosRun(lab, options).runAll();
         }
         System.out.print(options.json() ? tally.json(options) + "\n" : tally.table(options));
@@ -39,13 +39,15 @@ public final class Chaos {
 
     private static String help() {
         return """
-            usage: ./fulcrum lab chaos [--moves N] [--faults | --vm] [--seed S] [--programs K] [--json]
+            usage: ./fulcrum lab chaos [--moves N] [--faults | --vm] [--sites] [--config LINE]... [--seed S] [--programs K] [--json]
 
             Moves programs at random between the three nodes of a separate lab. Each program must end with the same
             result as without moves. Any other result is printed as a divergence.
 
               --moves N      number of moves that must succeed, default %d
-              --faults       pause and kill runtimes and disconnect nodes during the run
+              --faults       pause and kill runtimes; cut links, let them flap, and drop packets in one direction
+              --sites        make n1 and n2 one site, and n3 another
+              --config LINE  add KEY=VALUE to the configuration of all nodes, or 'NODE: KEY=VALUE' to that of one
               --vm           run n3 as a virtual machine with Debian's kernel and a basic processor; ten times slower
               --seed S       repeat the random choices of an earlier run; by default, the seed is new and is printed
               --programs K   number of programs that run at the same time, default %d

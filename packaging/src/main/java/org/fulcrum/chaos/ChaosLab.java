@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -43,16 +44,17 @@ final class ChaosLab implements AutoCloseable {
     private final Map<String, ProgramRun.Outcome> expected = new ConcurrentHashMap<>();
     private final AtomicInteger runs = new AtomicInteger();
 
-    /**
-     * Starts the lab, and runs each program once without moves.
-     *
-     * @param withVm true if the last node is a virtual machine; no program starts there
-     */
-    ChaosLab(boolean withVm) throws InterruptedException {
-        this.hasVm = withVm;
-        String last = Chaos.NODES.getLast();
-        lab = withVm ? Lab.upWithVm("chaos", Chaos.NODES.size(), last) : Lab.up("chaos", Chaos.NODES.size());
-        homes = Chaos.NODES.stream().filter(n -> !withVm || !n.equals(last)).toList();
+    /** Starts the lab, and runs each program once without moves. No program starts on a virtual machine. */
+    ChaosLab(ChaosOptions options) throws InterruptedException {
+        this.hasVm = options.vm();
+        // With different values of this variable, two runs can share a machine.
+        String name = Optional.ofNullable(System.getenv("FULCRUM_LAB"))
+                .map(prefix -> prefix + "-chaos")
+                .orElse("chaos");
+        lab = Lab.upWithArguments(name, options.labArguments().toArray(String[]::new));
+        homes = Chaos.NODES.stream()
+                .filter(n -> !hasVm || !n.equals(Chaos.NODES.getLast()))
+                .toList();
         try {
             inParallel(homes(), this::installPrograms);
             inParallel(programs(), this::recordExpected);

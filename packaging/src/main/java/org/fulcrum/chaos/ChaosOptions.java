@@ -1,17 +1,32 @@
 package org.fulcrum.chaos;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * Options of a chaos run.
  *
  * @param moves number of moves that must succeed
  * @param seed seed of all random choices
  * @param programs number of programs that run at the same time
- * @param faults true to pause and kill runtimes and to disconnect nodes during the run
+ * @param faults true to pause and kill runtimes and to disturb the network during the run
  * @param vm true if the last node is a virtual machine with another kernel and processor
+ * @param sites true if n1 and n2 are one site, and n3 is another
+ * @param config lines for the configuration of all nodes, or of one node in the form {@code NODE: KEY=VALUE}
  * @param json true to print JSON
  * @param help true to print only the help
  */
-record ChaosOptions(int moves, long seed, int programs, boolean faults, boolean vm, boolean json, boolean help) {
+record ChaosOptions(
+        int moves,
+        long seed,
+        int programs,
+        boolean faults,
+        boolean vm,
+        boolean sites,
+        List<String> config,
+        boolean json,
+        boolean help) {
     static final int DEFAULT_MOVES = 300;
     static final int DEFAULT_PROGRAMS = 3;
     private static final int MAX_MOVES = 1_000_000;
@@ -29,6 +44,8 @@ record ChaosOptions(int moves, long seed, int programs, boolean faults, boolean 
         int programs = DEFAULT_PROGRAMS;
         boolean faults = false;
         boolean machine = false;
+        boolean sites = false;
+        List<String> config = new ArrayList<>();
         boolean json = false;
         boolean help = false;
         for (int i = 0; i < arguments.length; i++) {
@@ -38,6 +55,8 @@ record ChaosOptions(int moves, long seed, int programs, boolean faults, boolean 
                 case "--programs" -> programs = number(arguments, ++i, MAX_PROGRAMS);
                 case "--faults" -> faults = true;
                 case "--vm" -> machine = true;
+                case "--sites" -> sites = true;
+                case "--config" -> config.add(configLine(arguments, ++i));
                 case "--json" -> json = true;
                 case "-h", "--help" -> help = true;
                 default -> throw new IllegalArgumentException("unknown option '" + arguments[i] + "'");
@@ -47,7 +66,33 @@ record ChaosOptions(int moves, long seed, int programs, boolean faults, boolean 
             throw new IllegalArgumentException(
                     "--vm and --faults cannot be combined: faults do not reach a virtual machine");
         }
-        return new ChaosOptions(moves, seed, programs, faults, machine, json, help);
+        return new ChaosOptions(moves, seed, programs, faults, machine, sites, List.copyOf(config), json, help);
+    }
+
+    private static String configLine(String[] arguments, int at) {
+        if (at >= arguments.length || !arguments[at].matches("(n[1-3]: *)?[a-z.]+ *=.*")) {
+            throw new IllegalArgumentException(
+                    "--config needs a line such as kernel.hide=wait-killable or 'n2: speed=2'");
+        }
+        return arguments[at];
+    }
+
+    /** Returns the arguments of {@code lab up}. */
+    List<String> labArguments() {
+        List<String> words = new ArrayList<>(
+                sites
+                        ? List.of("--site", "a:2", "--site", "b:1")
+                        : List.of("--nodes", Integer.toString(Chaos.NODES.size())));
+        if (vm) {
+            words.addAll(List.of("--vm", Chaos.NODES.getLast()));
+        }
+        // Nodes that measured their speed during other work would differ by chance.
+        Stream.concat(Stream.of("speed=1"), config.stream())
+                .flatMap(line -> line.matches("n[1-3]:.*")
+                        ? Stream.of(line)
+                        : Chaos.NODES.stream().map(node -> node + ": " + line))
+                .forEach(line -> words.addAll(List.of("--config", line)));
+        return words;
     }
 
     private static int number(String[] arguments, int at, int max) {

@@ -1,10 +1,13 @@
 package org.fulcrum.chaos;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.locks.Lock;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.NodeLink;
 import org.fulcrum.lab.NodeRuntime;
 
 /**
@@ -15,6 +18,12 @@ final class Faults implements AutoCloseable {
     private static final List<String> VICTIMS = Chaos.NODES;
     private static final long STOP_MILLIS = 3_000;
     private static final long CUT_MILLIS = 2_000;
+
+    /** Max duration of a long fault of a link. The other nodes exclude a node after about 10 s. */
+    private static final long MAX_OUTAGE_MILLIS = 15_000;
+
+    private static final int FLAPS = 6;
+    private static final long MAX_FLAP_MILLIS = 1_500;
     private static final long MIN_PAUSE_MILLIS = 500;
     private static final long MAX_PAUSE_MILLIS = 3_000;
 
@@ -31,6 +40,10 @@ final class Faults implements AutoCloseable {
         STOP,
         /** The node is disconnected from the network for 2 s. */
         CUT,
+        /** The node's packets to one or both other nodes are dropped for 2 to 15 s. Their packets still arrive. */
+        ONE_WAY,
+        /** The node's link goes down and up 6 times, each time for at most 1.5 s. */
+        FLAP,
         /** The runtime is killed, and a new runtime is started. */
         KILL
     }
@@ -46,7 +59,7 @@ final class Faults implements AutoCloseable {
     /**
      * Starts to cause faults, if the options ask for them.
      *
-     * @param startLock lock that is locked during a fault, because programs cannot be started then
+     * @param startLock lock that is locked during a fault of a runtime, because programs cannot be started then
      */
     static Faults startIfWanted(Lab lab, ChaosOptions options, Tally tally, Lock startLock) {
         Faults faults = new Faults(lab, options, tally, startLock);
@@ -63,44 +76,62 @@ final class Faults implements AutoCloseable {
                 String victim = VICTIMS.get(random.nextInt(VICTIMS.size()));
                 Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
                 if (!closed) {
-                    causeLocked(kind, victim);
+                    cause(kind, victim);
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private void causeLocked(Kind kind, String victim) throws InterruptedException {
-        startLock.lock();
-        try {
-            cause(kind, victim);
-        } finally {
-            startLock.unlock();
+        } catch (RuntimeException | AssertionError failed) {
+            tally.addDivergence("faults", String.valueOf(failed.getMessage())); // for example, a node has not rejoined
         }
     }
 
     private void cause(Kind kind, String victim) throws InterruptedException {
         NodeRuntime runtime = new NodeRuntime(lab, victim);
+        NodeLink link = new NodeLink(lab, victim);
         switch (kind) {
-            case STOP -> {
+            case STOP, KILL -> disturbRuntime(kind, victim, runtime);
+            case CUT -> cut(link, CUT_MILLIS);
+            case ONE_WAY -> {
+                List<String> receivers = new ArrayList<>(List.of(others(victim)));
+                Collections.shuffle(receivers, random);
+                link.dropPacketsTo(receivers.subList(0, 1 + random.nextInt(receivers.size())));
+                Thread.sleep(random.nextLong(CUT_MILLIS, MAX_OUTAGE_MILLIS));
+                link.deliverPackets();
+            }
+            case FLAP -> {
+                for (int i = 0; i < FLAPS; i++) {
+                    cut(link, random.nextLong(MAX_FLAP_MILLIS));
+                    Thread.sleep(random.nextLong(MAX_FLAP_MILLIS));
+                }
+            }
+        }
+        runtime.awaitConnected(others(victim));
+        tally.countFault(kind.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    }
+
+    private static void cut(NodeLink link, long millis) throws InterruptedException {
+        link.cut();
+        Thread.sleep(millis);
+        link.restore();
+    }
+
+    private void disturbRuntime(Kind kind, String victim, NodeRuntime runtime) throws InterruptedException {
+        startLock.lock();
+        try {
+            if (kind == Kind.STOP) {
                 runtime.pause();
                 Thread.sleep(STOP_MILLIS);
                 runtime.resume();
-            }
-            case CUT -> {
-                lab.exec(victim, "ip", "link", "set", "eth0", "down").requireSuccess();
-                Thread.sleep(CUT_MILLIS);
-                lab.exec(victim, "ip", "link", "set", "eth0", "up").requireSuccess();
-            }
-            case KILL -> {
+            } else {
                 runtime.kill();
                 tally.killed(victim);
                 runtime.awaitEnd();
-                runtime.start(others(victim)); // returns when all nodes see each other again
+                runtime.start(others(victim));
             }
+        } finally {
+            startLock.unlock();
         }
-        tally.countFault(kind.name().toLowerCase(Locale.ROOT));
     }
 
     private static String[] others(String node) {

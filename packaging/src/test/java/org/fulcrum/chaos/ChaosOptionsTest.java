@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,8 +15,17 @@ class ChaosOptionsTest {
     void allOptionsAreParsed() {
         ChaosOptions options =
                 ChaosOptions.parse("--moves", "3000", "--seed", "7", "--programs", "5", "--faults", "--json");
-        assertEquals(new ChaosOptions(3000, 7, 5, true, false, true, false), options);
+        assertEquals(new ChaosOptions(3000, 7, 5, true, false, false, List.of(), true, false), options);
         assertTrue(ChaosOptions.parse("--vm").vm());
+    }
+
+    @Test
+    void sitesAndConfigurationReachTheLab() {
+        ChaosOptions options = ChaosOptions.parse("--sites", "--config", "a.b=c", "--config", "n2: d=e");
+
+        assertEquals(
+                "--site a:2 --site b:1 n1: speed=1 n2: speed=1 n3: speed=1 n1: a.b=c n2: a.b=c n3: a.b=c n2: d=e",
+                String.join(" ", options.labArguments()).replace("--config ", ""));
     }
 
     @Test
@@ -36,6 +46,8 @@ class ChaosOptionsTest {
                 "--moves -3",
                 "--programs 65",
                 "--wrong",
+                "--config",
+                "--config wait-killable",
                 "300",
                 "--vm --faults"
             })

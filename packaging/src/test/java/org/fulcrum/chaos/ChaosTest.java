@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.fulcrum.lab.Waits;
@@ -32,7 +33,7 @@ class ChaosTest {
     private final ChaosLab lab;
 
     ChaosTest() throws InterruptedException {
-        lab = new ChaosLab(false);
+        lab = new ChaosLab(ChaosOptions.parse());
     }
 
     @AfterAll
@@ -42,8 +43,8 @@ class ChaosTest {
 
     private void moveProgramsAndCheckResults(int moves, boolean faults) throws InterruptedException {
         ChaosOptions defaults = ChaosOptions.parse("--moves", String.valueOf(moves));
-        ChaosOptions options =
-                new ChaosOptions(moves, TestRun.seed(), defaults.programs(), faults, false, false, false);
+        ChaosOptions options = new ChaosOptions(
+                moves, TestRun.seed(), defaults.programs(), faults, false, false, List.of(), false, false);
         Tally tally = new ChaosRun(lab, options).runAll();
         String table = tally.table(options);
         System.out.println(table);

@@ -37,10 +37,10 @@ class EventsTest {
 
             NodeRuntime runtime = new NodeRuntime(lab, "n2");
             runtime.kill();
-            await(List.of("n2 false", guest + " sleep 600", own + " sleep 600"), () -> losses(lab, "n3"));
+            await(List.of("n2 false", guest + " sleep 600", own + " unreachable"), () -> losses(lab, "n3"));
             await(List.of("n2 lost"), () -> events(lab, "n3", "death", "node", "result"));
             await(
-                    List.of(guest, own),
+                    List.of(guest),
                     () -> events(lab, "n1", "loss", "process").stream().sorted().toList());
             assertEquals(moves, events(lab, "n1", "move", "process", "askedBy", "automatic", "result"));
 
@@ -77,7 +77,10 @@ class EventsTest {
         return objects(lab.json(node, "top").getAsJsonObject().get("losses"))
                 .flatMap(loss -> Stream.concat(
                         Stream.of(fields(loss, "node", "back")),
-                        objects(loss.get("programs")).map(program -> fields(program, "process", "command"))))
+                        Stream.concat(
+                                objects(loss.get("programs")).map(program -> fields(program, "process", "command")),
+                                objects(loss.get("unreachable"))
+                                        .map(program -> fields(program, "process") + " unreachable"))))
                 .toList();
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Nodes of a cluster with two sites lose their links, and rejoin. */
 @SecondTier
 @Tag("lab")
-@Tag("cluster")
+@Tag("runtime.cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RejoinTest {
     private static final Duration REJOIN_TIME = Duration.ofSeconds(30);

@@ -39,11 +39,11 @@ public record ClusterEvent(
     public enum Kind {
         /** A move has ended. */
         MOVE,
-        /** A node has died: it went silent without leaving. */
+        /** A node has died, or has been silent until the timeouts expired. */
         DEATH,
         /** A program was lost with a node. */
         LOSS,
-        /** A node has started or stopped, or somebody has dismissed its death. */
+        /** A node has started, has stopped, does not respond or is back; or somebody has dismissed its outage. */
         NODE,
         /** A node was cordoned, drained or opened. */
         DRAIN,
@@ -64,7 +64,7 @@ public record ClusterEvent(
         DONE,
         /** The order was refused, and nothing was changed. */
         REFUSED,
-        /** The order failed, but nothing was lost. */
+        /** The order failed or a node does not respond, but nothing was lost. */
         FAILED,
         /** A node or a program is gone. */
         LOST;

@@ -2,8 +2,12 @@ package org.fulcrum.runtime.api;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Everything that this member knows about the cluster at one moment.
@@ -16,7 +20,7 @@ import java.util.Optional;
  * @param recommendations moves that nodes would order automatically if the policy allowed it
  * @param policy policy of the cluster: what nodes may do automatically
  * @param sites the local site first, then the other known sites in order of priority
- * @param losses deaths of nodes that nobody has dismissed yet, newest first
+ * @param losses nodes that do not respond or have died, and that nobody has dismissed yet, newest first
  */
 public record ClusterSnapshot(
         Instant takenAt,
@@ -28,6 +32,9 @@ public record ClusterSnapshot(
         PolicySnapshot policy,
         List<SiteSnapshot> sites,
         List<NodeLoss> losses) {
+    /** Age of a host's news from which a home node counts its programs there as unreachable, in milliseconds. */
+    private static final long SILENT_HOST_MILLIS = 10_000;
+
     /** Copies the lists, and sorts the processes. */
     public ClusterSnapshot {
         nodes = List.copyOf(nodes);
@@ -43,6 +50,36 @@ public record ClusterSnapshot(
     /** Returns the node with this name. */
     public Optional<NodeSnapshot> node(String name) {
         return nodes.stream().filter(n -> n.name().equals(name)).findFirst();
+    }
+
+    /**
+     * Returns the programs that may still run, but depend on a node that gives no answer. The values are these nodes.
+     * Losses do not cover other sites, or a member that is cut off itself. So a home node also checks its own hosts.
+     */
+    public Map<ProcessKey, String> unreachablePrograms() {
+        Map<ProcessKey, String> unreachable = new HashMap<>();
+        losses.forEach(loss -> loss.unreachable().forEach(program -> unreachable.put(program.key(), loss.node())));
+        Set<String> silent = losses.stream()
+                .filter(NodeLoss::isNotResponding)
+                .map(NodeLoss::node)
+                .collect(Collectors.toSet());
+        Set<String> recent = nodes.stream()
+                .filter(node -> node.ageMillis() < SILENT_HOST_MILLIS)
+                .map(NodeSnapshot::name)
+                .collect(Collectors.toSet());
+        for (ProcessSnapshot process : processes) {
+            String home = process.key().home();
+            if (process.residency() == Residency.LOST) {
+                unreachable.remove(process.key());
+            } else if (silent.contains(home)) {
+                unreachable.put(process.key(), home);
+            } else if (silent.contains(process.node())
+                    || (home.equals(self) && !process.node().equals(self) && !recent.contains(process.node()))) {
+                unreachable.put(process.key(), process.node());
+            }
+        }
+        losses.forEach(loss -> loss.programs().forEach(lost -> unreachable.remove(lost.key())));
+        return unreachable;
     }
 
     /** Returns the process with this key. */

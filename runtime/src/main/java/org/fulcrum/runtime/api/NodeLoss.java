@@ -2,21 +2,30 @@ package org.fulcrum.runtime.api;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * The death of a node, and the programs that were lost with the node. A loss stays in snapshots until somebody
- * dismisses it, also if the node has come back.
+ * A node that does not respond or has died, and the programs that depend on the node. A loss with lost programs stays
+ * in snapshots until somebody dismisses it, also if the node has come back.
  *
  * @param node name of the node
  * @param site name of the node's site
  * @param since time of the node's last news
  * @param back whether the node runs again
  * @param programs lost programs: those that ran on the node, and those whose home was the node
+ * @param silent whether the node has only been silent; false if it is known to have died, or a timeout has expired
+ * @param unreachable programs that depend on the node, and may still run
  */
-public record NodeLoss(String node, String site, Instant since, boolean back, List<Program> programs) {
-
+public record NodeLoss(
+        String node,
+        String site,
+        Instant since,
+        boolean back,
+        List<Program> programs,
+        boolean silent,
+        List<Program> unreachable) {
     /**
-     * A lost program.
+     * A lost or unreachable program.
      *
      * @param key home node and pid
      * @param user name of the owner; empty if unknown
@@ -24,8 +33,24 @@ public record NodeLoss(String node, String site, Instant since, boolean back, Li
      */
     public record Program(ProcessKey key, String user, String command) {}
 
-    /** Copies the list. */
+    /** Copies the lists. A node of release 0.1 sends no unreachable programs. */
     public NodeLoss {
         programs = List.copyOf(programs);
+        unreachable = List.copyOf(Objects.requireNonNullElse(unreachable, List.of()));
+    }
+
+    /** Creates the death of a node without unreachable programs. */
+    public NodeLoss(String node, String site, Instant since, boolean back, List<Program> programs) {
+        this(node, site, since, back, programs, false, List.of());
+    }
+
+    /** Returns whether the node is silent now, but not known to be dead. */
+    public boolean isNotResponding() {
+        return silent && !back;
+    }
+
+    /** Returns the state of a node that is not back, for people: "not responding" or "dead". */
+    public String word() {
+        return silent ? "not responding" : "dead";
     }
 }

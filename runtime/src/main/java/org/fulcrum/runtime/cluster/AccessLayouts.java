@@ -11,6 +11,7 @@ import org.fulcrum.runtime.security.Role;
 final class AccessLayouts {
     private static final List<Role> ROLES = List.of(Role.VIEWER, Role.OWNER, Role.OPERATOR, Role.ADMIN);
     private static final int MIN_COMMAND_BYTES = 10;
+    private static final int MIN_KEY_BYTES = 6;
     private static final int MAX_NAME_CHARS = 255;
 
     private AccessLayouts() {}
@@ -47,6 +48,27 @@ final class AccessLayouts {
                     WireFields.text(out, m.fingerprint());
                 },
                 in -> new ControlMessage.KeysAnswer(in.readLong(), WireFields.text(in)));
+    }
+
+    static MessageLayout<ControlMessage.ForbidPlanQuestion> forbidPlanQuestion() {
+        return new MessageLayout<>(
+                1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    WireFields.text(out, m.name());
+                },
+                in -> new ControlMessage.ForbidPlanQuestion(in.readLong(), name(in)));
+    }
+
+    static MessageLayout<ControlMessage.ForbidPlanAnswer> forbidPlanAnswer() {
+        return new MessageLayout<>(
+                1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    WireFields.list(out, m.programs(), WireParts::key);
+                },
+                in -> new ControlMessage.ForbidPlanAnswer(
+                        in.readLong(), WireFields.list(in, MIN_KEY_BYTES, WireParts::key)));
     }
 
     static MessageLayout<ControlMessage.CommandsQuestion> commandsQuestion() {

@@ -8,6 +8,7 @@ import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
@@ -124,6 +125,18 @@ public sealed interface ControlMessage {
 
     /** Orders the receiver's site to refuse the certificates of a node or person, or to accept them again. */
     record ForbidQuestion(long id, String name, boolean forbidden) implements Question {}
+
+    /** Asks which programs the receiver has ended when a node was forbidden, or would end if it was forbidden now. */
+    record ForbidPlanQuestion(long id, String name) implements Question {}
+
+    /** Answer to {@link ForbidPlanQuestion}. */
+    record ForbidPlanAnswer(long id, List<ProcessKey> programs) implements Answer {}
+
+    /** Asks for the receiver's report with all its processes. The group carries only reports of at most 64 KiB. */
+    record ListsQuestion(long id) implements Question {}
+
+    /** Answer to {@link ListsQuestion}. The commands lack their arguments. */
+    record ListsAnswer(long id, NodeReport report) implements Answer {}
 
     /** Answer to the three orders that change the policy: the policy after the change. */
     record PolicyAnswer(long id, VersionedPolicy policy) implements Answer {}

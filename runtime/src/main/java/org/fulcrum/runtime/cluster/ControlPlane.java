@@ -204,12 +204,15 @@ public final class ControlPlane implements AutoCloseable {
 
     /** Sends news. Viewers and other sites receive reports, too, so reports lose the arguments of programs. */
     private void send(List<Address> members, ControlMessage message) {
+        if (members.isEmpty()) {
+            return;
+        }
         try {
             group.join()
                     .sendTo(
                             members,
                             message instanceof NodeReport report
-                                    ? report.withCommands(ProcessCommand::withoutArguments)
+                                    ? ReportBudget.fit(report).withCommands(ProcessCommand::withoutArguments)
                                     : message);
             if (message instanceof NodeReport report && !report.observer()) {
                 group.join()

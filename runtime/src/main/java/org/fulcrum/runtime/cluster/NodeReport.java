@@ -1,9 +1,13 @@
 package org.fulcrum.runtime.cluster;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -141,6 +145,34 @@ public record NodeReport(
                 detailed,
                 source.recommendations,
                 source.partners);
+    }
+
+    NodeReport withLists(
+            List<HomeReport> someHomes, List<GuestReport> someGuests, List<Activity> someActivities, int unlisted) {
+        return with(
+                incarnation,
+                changes,
+                someHomes,
+                someGuests,
+                someActivities,
+                unlisted,
+                availability,
+                recommendations,
+                partners);
+    }
+
+    /** Returns this shortened report with the processes that only another report of the same member lists. */
+    public NodeReport completedBy(NodeReport complete) {
+        Map<Integer, HomeReport> allHomes = new TreeMap<>();
+        Stream.concat(complete.homes.stream(), homes.stream()).forEach(home -> allHomes.put(home.pid(), home));
+        Map<ProcessKey, GuestReport> allGuests = new LinkedHashMap<>();
+        Stream.concat(complete.guests.stream(), guests.stream()).forEach(guest -> allGuests.put(guest.key(), guest));
+        int added = allHomes.size() - homes.size() + allGuests.size() - guests.size();
+        return withLists(
+                List.copyOf(allHomes.values()),
+                List.copyOf(allGuests.values()),
+                activities,
+                Math.max(0, unlistedProcesses - added));
     }
 
     /** Returns this report with another incarnation and another number of changes. */

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
@@ -156,6 +157,26 @@ public final class NodeRequests implements Peers, AutoCloseable {
                 ControlMessage.PolicyAnswer::policy);
     }
 
+    /** Asks a node which programs it has ended when a name was forbidden, or would end. */
+    public CompletableFuture<List<ProcessKey>> planForbid(String node, String name, Caller caller) {
+        return ask(
+                node,
+                caller,
+                new ControlMessage.ForbidPlanQuestion(nextId(), name),
+                ControlMessage.ForbidPlanAnswer.class,
+                ControlMessage.ForbidPlanAnswer::programs);
+    }
+
+    /** Asks a node for its report with all its processes. */
+    public CompletableFuture<NodeReport> completeReport(String node) {
+        return ask(
+                node,
+                Caller.runtimeOf(self),
+                new ControlMessage.ListsQuestion(nextId()),
+                ControlMessage.ListsAnswer.class,
+                ControlMessage.ListsAnswer::report);
+    }
+
     /** Asks a node for the fingerprint of its keys. */
     public CompletableFuture<String> keyFingerprint(String node, Caller caller) {
         return ask(
@@ -266,6 +287,14 @@ public final class NodeRequests implements Peers, AutoCloseable {
     }
 
     private CompletableFuture<ControlMessage.Answer> send(String node, Request request) {
+        if (request.question() instanceof ControlMessage.ForbidPlanQuestion
+                || request.question() instanceof ControlMessage.ListsQuestion) {
+            // An older node would close the connection, with all other questions on it.
+            if (directory.runsEarlierRelease(node)) {
+                return CompletableFuture.completedFuture(new ControlMessage.ErrorAnswer(
+                        request.question().id(), "other-release", "node " + node + " runs a release before 0.2"));
+            }
+        }
         try {
             access.check(node, request);
             OpenQuestion open = openQuestions.create(node, request);

@@ -9,6 +9,7 @@ import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.JobOwner;
@@ -20,6 +21,7 @@ import org.fulcrum.runtime.move.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Identity;
 
 /**
  * Answers the questions and orders of local users and other members. The methods run on virtual threads and may block.
@@ -52,7 +54,18 @@ public interface PeerRequestHandler {
     List<FileIdentity.Match> compareFiles(SiteUser user, List<FileIdentity> files) throws OperatorException;
 
     /** Allows a caller on another node of this site to start one job here. */
-    JobTicket admitJob(JobOwner owner) throws OperatorException;
+    JobTicket admitJob(JobOwner owner, Identity callerNode) throws OperatorException;
+
+    /**
+     * Returns the programs that this node has ended when a node was forbidden, or would end if it was forbidden now.
+     */
+    List<ProcessKey> programsEndedWith(String node);
+
+    /** Returns this node's latest report, with all its processes. */
+    NodeReport ownReport() throws OperatorException;
+
+    /** Returns whether another site is attached, and so may receive this node's reports. */
+    boolean isAttached(String site);
 
     /** Returns whether this node accepts guests of another site now. */
     boolean acceptsGuestsOf(String site);

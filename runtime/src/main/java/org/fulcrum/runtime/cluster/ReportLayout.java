@@ -24,6 +24,21 @@ final class ReportLayout {
         return new MessageLayout<>(7, ReportLayout::write, ReportLayout::read);
     }
 
+    static MessageLayout<ControlMessage.ListsQuestion> listsQuestion() {
+        return new MessageLayout<>(
+                1, (out, m) -> out.writeLong(m.id()), in -> new ControlMessage.ListsQuestion(in.readLong()));
+    }
+
+    static MessageLayout<ControlMessage.ListsAnswer> listsAnswer() {
+        return new MessageLayout<>(
+                1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    write(out, m.report());
+                },
+                in -> new ControlMessage.ListsAnswer(in.readLong(), read(in)));
+    }
+
     private static void write(Output out, NodeReport r) {
         WireFields.text(out, r.name());
         out.writeLong(r.incarnation());

@@ -136,6 +136,10 @@ final class RequestDispatcher {
                 new ControlMessage.AvailabilityAnswer(id, handler.changeAvailability(q.order(), q.reason(), caller));
             case ControlMessage.PlanQuestion q -> new ControlMessage.PlanAnswer(id, handler.planDrain(caller));
             case ControlMessage.CommandsQuestion q -> new ControlMessage.CommandsAnswer(id, handler.commands(caller));
+            case ControlMessage.ListsQuestion q ->
+                new ControlMessage.ListsAnswer(id, handler.ownReport().withCommands(ProcessCommand::withoutArguments));
+            case ControlMessage.ForbidPlanQuestion q ->
+                new ControlMessage.ForbidPlanAnswer(id, handler.programsEndedWith(q.name()));
             case ControlMessage.KeysQuestion q -> new ControlMessage.KeysAnswer(id, credentials.fingerprint());
             case ControlMessage.CheckupQuestion q ->
                 new ControlMessage.CheckupAnswer(
@@ -147,7 +151,7 @@ final class RequestDispatcher {
             case ControlMessage.ForbidQuestion q ->
                 new ControlMessage.PolicyAnswer(id, policy.forbid(q.name(), q.forbidden(), caller));
             case ControlMessage.ReserveQuestion q -> reserve(peer, q);
-            case ControlMessage.JobQuestion q -> new ControlMessage.JobAnswer(id, handler.admitJob(q.owner()));
+            case ControlMessage.JobQuestion q -> new ControlMessage.JobAnswer(id, handler.admitJob(q.owner(), peer));
             case ControlMessage.FilesQuestion q ->
                 new ControlMessage.FilesAnswer(id, handler.compareFiles(q.user(), q.files()));
             case ControlMessage.MailQuestion q -> new ControlMessage.MailAnswer(id, findMailbox(peer, q.query()));

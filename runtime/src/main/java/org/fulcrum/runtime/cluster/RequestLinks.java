@@ -151,10 +151,7 @@ final class RequestLinks implements AutoCloseable {
         private void receiveAll(RequestStream stream) {
             try {
                 while (true) {
-                    byte[] bytes = stream.receive();
-                    if (!(codec.decode(bytes, 0, bytes.length) instanceof ControlMessage.Answer answer)) {
-                        throw new WireException("the node sent a message that is no answer");
-                    }
+                    ControlMessage.Answer answer = codec.decodeAnswer(stream.receive());
                     Optional.ofNullable(open.get(answer.id())).ifPresent(question -> question.receive(answer));
                 }
             } catch (IOException | WireException ended) {

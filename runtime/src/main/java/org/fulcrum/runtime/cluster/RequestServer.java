@@ -62,7 +62,10 @@ public final class RequestServer implements AutoCloseable {
                 Request request = codec.decodeRequest(message);
                 Identity peer = stream.peer()
                         .orElseGet(() -> claimedIdentity(request.caller().node()));
-                dispatcher.dispatch(peer, address, request, answer -> sender.execute(() -> send(stream, answer)));
+                int maxBytes =
+                        directory.runsEarlierRelease(peer.name()) ? WireCodec.MAX_BYTES : WireCodec.MAX_ANSWER_BYTES;
+                dispatcher.dispatch(
+                        peer, address, request, answer -> sender.execute(() -> send(stream, answer, maxBytes)));
                 message = stream.receive();
             }
         } catch (WireException wrong) {
@@ -86,11 +89,12 @@ public final class RequestServer implements AutoCloseable {
         return directory.identity(node).orElse(Identity.node(credentials.self().site(), node));
     }
 
-    private void send(RequestStream stream, ControlMessage.Answer answer) {
+    private void send(RequestStream stream, ControlMessage.Answer answer, int maxBytes) {
         try {
-            stream.send(codec.encode(answer));
+            stream.send(codec.encodeAnswer(answer, maxBytes));
         } catch (WireException tooLong) {
-            send(stream, new ControlMessage.ErrorAnswer(answer.id(), "not-sent", "the answer has more than 64 KiB"));
+            String text = "the answer has more than " + maxBytes / 1024 + " KiB";
+            send(stream, new ControlMessage.ErrorAnswer(answer.id(), "not-sent", text), maxBytes);
         } catch (IOException ended) {
             stream.close();
         }

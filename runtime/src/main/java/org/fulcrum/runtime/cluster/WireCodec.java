@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes control messages to bytes and decodes them. Thread-safe: the Kryo instances are pooled. */
 public final class WireCodec {
-    /** Max size of a sent or received message, in bytes. */
+    /** Max size of a sent or received message other than an answer, in bytes. */
     public static final int MAX_BYTES = 64 * 1024;
+
+    /** Max size of an answer, in bytes. Some answers list all programs of a node. */
+    public static final int MAX_ANSWER_BYTES = 4 << 20;
 
     static {
         // Kryo's Unsafe buffers are not used here. This setting stops Kryo from checking for them, because the check
@@ -45,17 +48,22 @@ public final class WireCodec {
      * @throws WireException if the message is longer than {@link #MAX_BYTES}
      */
     public byte[] encode(ControlMessage message) throws WireException {
-        return encode(Optional.empty(), message);
+        return encode(Optional.empty(), message, MAX_BYTES);
+    }
+
+    /** Encodes an answer of at most {@code maxBytes} bytes. */
+    byte[] encodeAnswer(ControlMessage.Answer answer, int maxBytes) throws WireException {
+        return encode(Optional.empty(), answer, maxBytes);
     }
 
     /** Encodes a request: the caller, then the question. */
     byte[] encode(Request request) throws WireException {
-        return encode(Optional.of(request.caller()), request.question());
+        return encode(Optional.of(request.caller()), request.question(), MAX_BYTES);
     }
 
-    private byte[] encode(Optional<Caller> caller, ControlMessage message) throws WireException {
+    private byte[] encode(Optional<Caller> caller, ControlMessage message, int maxBytes) throws WireException {
         Kryo kryo = kryos.obtain();
-        try (Output out = new Output(FIRST_BUFFER_BYTES, MAX_BYTES)) {
+        try (Output out = new Output(FIRST_BUFFER_BYTES, maxBytes)) {
             caller.ifPresent(known -> AccessLayouts.caller(out, known));
             Registration type = kryo.getRegistration(message.getClass());
             out.writeByte(type.getId());
@@ -78,6 +86,18 @@ public final class WireCodec {
         if (length > MAX_BYTES) {
             throw new WireException("the message has " + length + " bytes, max is " + MAX_BYTES);
         }
+        return decodeAnySize(bytes, offset, length);
+    }
+
+    /** Decodes an answer. The stream has already limited its size. */
+    ControlMessage.Answer decodeAnswer(byte[] bytes) throws WireException {
+        if (decodeAnySize(bytes, 0, bytes.length) instanceof ControlMessage.Answer answer) {
+            return answer;
+        }
+        throw new WireException("the node sent a message that is no answer");
+    }
+
+    private ControlMessage decodeAnySize(byte[] bytes, int offset, int length) throws WireException {
         Kryo kryo = kryos.obtain();
         try (Input in = new Input(bytes, offset, length)) {
             ControlMessage message = read(kryo, in);

@@ -62,6 +62,10 @@ final class WireTable {
         kryo.register(ControlMessage.ArchiveQuestion.class, ArchiveLayouts.question(), 46);
         kryo.register(ControlMessage.DismissQuestion.class, ArchiveLayouts.dismissQuestion(), 47);
         kryo.register(ControlMessage.ArchiveAnswer.class, ArchiveLayouts.answer(), 48);
+        kryo.register(ControlMessage.ForbidPlanQuestion.class, AccessLayouts.forbidPlanQuestion(), 49);
+        kryo.register(ControlMessage.ForbidPlanAnswer.class, AccessLayouts.forbidPlanAnswer(), 50);
+        kryo.register(ControlMessage.ListsQuestion.class, ReportLayout.listsQuestion(), 51);
+        kryo.register(ControlMessage.ListsAnswer.class, ReportLayout.listsAnswer(), 52);
         return kryo;
     }
 

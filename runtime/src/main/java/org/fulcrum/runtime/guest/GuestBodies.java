@@ -12,6 +12,7 @@ import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.security.PeerWatches;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
 
@@ -152,6 +153,10 @@ public final class GuestBodies implements AutoCloseable {
 
     String expectReattachment(FrameStream fromHome, StreamServer.Acceptor acceptor) {
         return server.issueReattachToken(server.holderAt(fromHome), acceptor);
+    }
+
+    PeerWatches.Watch whenForbidden(FrameStream fromHome, Runnable action) {
+        return server.whenForbidden(fromHome, action);
     }
 
     void forgetReattachment(String token) {

@@ -1,11 +1,15 @@
 package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.residency.HostedBody;
+import org.fulcrum.runtime.linux.ActiveTimeouts;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.security.PeerWatches;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.Wire;
@@ -18,12 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 final class HomeLine {
     private static final Logger LOG = LoggerFactory.getLogger(HomeLine.class);
-
-    /**
-     * Timeout for the home node to reconnect, in milliseconds. After the timeout, the body ends. The deputy waits
-     * equally long for a restarted runtime.
-     */
-    static final long RECONNECT_TIMEOUT_MILLIS = 300_000;
 
     private static final long FIRST_CONNECTION = 0;
 
@@ -99,19 +97,26 @@ final class HomeLine {
                         "guest {} lost its home node: {}; waiting up to {} s for a reconnect",
                         guest.key(),
                         cause,
-                        RECONNECT_TIMEOUT_MILLIS / 1000);
+                        ActiveTimeouts.get().reconnect().toSeconds());
                 Thread.ofPlatform()
                         .daemon()
                         .name("reconnect timeout " + guest.key())
-                        .start(() -> awaitReconnect(connectionNumber));
+                        .start(() -> awaitReconnect(source, connectionNumber));
             }
             case NOTHING -> {}
         }
     }
 
-    private void awaitReconnect(long lostConnection) {
-        try {
-            Thread.sleep(RECONNECT_TIMEOUT_MILLIS);
+    /** Waits until the timeout expires. A forbidden home node cannot reconnect, so its body ends at once. */
+    private void awaitReconnect(FrameStream lost, long lostConnection) {
+        CountDownLatch forbidden = new CountDownLatch(1);
+        try (PeerWatches.Watch _ = host.whenForbidden(lost, forbidden::countDown)) {
+            if (forbidden.await(ActiveTimeouts.get().reconnect().toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn(
+                        LogEvent.HOME_DISCONNECTED,
+                        "the home node of guest {} is forbidden, not waiting any longer",
+                        guest.key());
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,7 +1,9 @@
 package org.fulcrum.runtime.job;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
@@ -12,10 +14,12 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Predicate;
 import org.fulcrum.runtime.linux.ChildProcesses;
 import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.NativePrograms;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +40,8 @@ public final class JobReception {
     private final Path jobProgram;
     private final Path launcher;
     private final Path localSocket;
+    private final JobConnections connections;
+    private final Predicate<Identity> isForbidden;
 
     /**
      * Unpacks the programs that run jobs.
@@ -43,7 +49,16 @@ public final class JobReception {
      * @param host address of this node's stream port
      * @param localSocket socket at which the jobs register
      */
-    public JobReception(StreamServer server, String host, Path programDirectory, Path localSocket) throws IOException {
+    public JobReception(
+            StreamServer server,
+            String host,
+            Path programDirectory,
+            Path localSocket,
+            JobConnections connections,
+            Predicate<Identity> isForbidden)
+            throws IOException {
+        this.connections = connections;
+        this.isForbidden = isForbidden;
         this.server = server;
         this.host = host;
         this.localSocket = localSocket.toAbsolutePath();
@@ -51,12 +66,12 @@ public final class JobReception {
         launcher = NativePrograms.unpack("fulcrum-run", programDirectory);
     }
 
-    /** Returns a ticket with which one job of this owner can start within 60 s. */
-    public JobTicket expect(JobOwner owner) {
+    /** Returns a ticket with which one job of this owner can start within 60 s, for a caller on a node. */
+    public JobTicket expect(JobOwner owner, Identity callerNode) {
         byte[] bits = new byte[KEY_BYTES];
         random.nextBytes(bits);
         String key = HexFormat.of().formatHex(bits);
-        String number = server.issueJobNumber(TOKEN_LIFE_MILLIS, stream -> start(stream, owner, key));
+        String number = server.issueJobNumber(TOKEN_LIFE_MILLIS, stream -> start(stream, owner, callerNode, key));
         return new JobTicket(host, server.port(), number + key);
     }
 
@@ -64,7 +79,8 @@ public final class JobReception {
      * Passes the connection and its key on. The caller begins its TLS handshake only after OPENED, so nothing is
      * buffered here.
      */
-    private void start(FrameStream stream, JobOwner owner, String key) throws IOException {
+    private void start(FrameStream stream, JobOwner owner, Identity callerNode, String key) throws IOException {
+        requireAllowed(callerNode);
         List<String> words = new ArrayList<>(List.of(
                 key,
                 Long.toString(ProcessHandle.current().pid()),
@@ -72,26 +88,38 @@ public final class JobReception {
                 launcher.toString(),
                 localSocket.toString()));
         words.addAll(owner.words());
+        int pid;
         if (JOB_SOCKET == null) {
             Process process = ChildProcesses.start(
                     new ProcessBuilder(jobProgram.toString()).redirectError(ProcessBuilder.Redirect.INHERIT));
-            handOver(words, process.getOutputStream(), process.getInputStream());
+            pid = handOver(words, process.getOutputStream(), process.getInputStream());
         } else {
             SocketChannel unit = SocketChannel.open(UnixDomainSocketAddress.of(JOB_SOCKET));
-            handOver(words, Channels.newOutputStream(unit), Channels.newInputStream(unit));
+            pid = handOver(words, Channels.newOutputStream(unit), Channels.newInputStream(unit));
         }
+        connections.addJob(pid, callerNode.name());
+        requireAllowed(callerNode); // the node may have been forbidden meanwhile; the error cuts the connection
         stream.socket().release();
         LOG.info(LogEvent.JOB_STARTED, "started a job of user {} for another node", owner.uid());
     }
 
-    private static void handOver(List<String> words, OutputStream order, InputStream ready) throws IOException {
+    private void requireAllowed(Identity callerNode) throws IOException {
+        if (isForbidden.test(callerNode)) {
+            throw new IOException("refused a job, because node " + callerNode.name() + " is forbidden");
+        }
+    }
+
+    /** Returns the pid of {@code fulcrum-job}, which sends this number when it has taken the connection. */
+    private static int handOver(List<String> words, OutputStream order, InputStream ready) throws IOException {
         try (order;
                 ready) {
             order.write((String.join("\0", words) + "\0\0").getBytes(StandardCharsets.UTF_8));
             order.flush();
-            if (ready.read() < 0) {
+            String pid = new BufferedReader(new InputStreamReader(ready, StandardCharsets.UTF_8)).readLine();
+            if (pid == null || !pid.matches("[0-9]{1,9}")) {
                 throw new IOException("fulcrum-job has ended before it took the connection");
             }
+            return Integer.parseInt(pid);
         }
     }
 }

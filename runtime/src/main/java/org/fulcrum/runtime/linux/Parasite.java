@@ -4,8 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.platform.Vma;
 
@@ -15,6 +19,14 @@ import org.fulcrum.runtime.platform.Vma;
  */
 public final class Parasite {
     private static final byte[] CODE = load("parasite.bin");
+
+    /** PARASITE_ORPHAN_MILLISECONDS of parasite.h. */
+    private static final int COMPILED_TIMEOUT_MILLIS = 300_000;
+
+    private static final int[] TIMEOUT_OFFSETS = IntStream.rangeClosed(0, CODE.length - Integer.BYTES)
+            .filter(offset ->
+                    ByteBuffer.wrap(CODE).order(ByteOrder.LITTLE_ENDIAN).getInt(offset) == COMPILED_TIMEOUT_MILLIS)
+            .toArray();
 
     private Parasite() {}
 
@@ -48,9 +60,22 @@ public final class Parasite {
         return mappings.stream().anyMatch(v -> v.overlaps(from, to));
     }
 
+    /** Returns the code with the time that a process waits for a new runtime. */
+    private static byte[] withTimeout(Duration timeout) {
+        if (TIMEOUT_OFFSETS.length != 2) {
+            throw new IllegalStateException(
+                    "parasite.bin has its timeout " + TIMEOUT_OFFSETS.length + " times, not twice");
+        }
+        ByteBuffer code = ByteBuffer.wrap(CODE.clone()).order(ByteOrder.LITTLE_ENDIAN);
+        for (int offset : TIMEOUT_OFFSETS) {
+            code.putInt(offset, (int) timeout.toMillis());
+        }
+        return code.array();
+    }
+
     /** Writes the parasite's code into a page of a traced process. */
     static void install(int pid, long base) {
-        write(pid, base, CODE);
+        write(pid, base, withTimeout(ActiveTimeouts.get().reconnect()));
     }
 
     /**
@@ -59,9 +84,21 @@ public final class Parasite {
      */
     static byte[] injectionPointCode() {
         return Arrays.copyOfRange(
-                CODE,
+                withTimeout(ActiveTimeouts.get().reconnect()),
                 ParasiteLayout.INJECTION_POINT,
                 ParasiteLayout.INJECTION_POINT + ParasiteLayout.INJECTION_POINT_BYTES);
+    }
+
+    /** Returns whether bytes are the code of the injection point. Another runtime may have written another timeout. */
+    static boolean isInjectionPointCode(byte[] bytes) {
+        byte[] expected = injectionPointCode();
+        for (int offset : TIMEOUT_OFFSETS) {
+            int at = offset - ParasiteLayout.INJECTION_POINT;
+            if (at >= 0 && at < expected.length) {
+                System.arraycopy(bytes, at, expected, at, Integer.BYTES);
+            }
+        }
+        return Arrays.equals(bytes, expected);
     }
 
     /** Returns the code with which a thread completes a call that a move has interrupted. */

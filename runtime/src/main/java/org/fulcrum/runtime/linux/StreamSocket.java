@@ -5,10 +5,14 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.security.PeerWatches;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,17 +45,13 @@ public final class StreamSocket implements AutoCloseable {
     private static final int BACKLOG = 128;
     private static final int TLS_HANDSHAKE_RECORD = 22;
 
-    /**
-     * Timeout after which a peer that acknowledges nothing counts as gone, in milliseconds. If the stream to its host
-     * fails, a program is lost. So a runtime that is paused for 1 minute must not reach this timeout.
-     */
-    public static final int PEER_TIMEOUT_MILLIS = 120_000;
-
-    private static final int KEEPALIVE_SECONDS = 15;
+    private static final int MAX_KEEPALIVE_SECONDS = 15;
 
     private final int fd;
     private volatile boolean closed;
     private volatile @Nullable TlsLayer tls;
+    private volatile PeerWatches.@Nullable Watch watch;
+    private volatile @Nullable Identity forbiddenPeer;
 
     private StreamSocket(int fd) {
         this.fd = fd;
@@ -112,10 +112,12 @@ public final class StreamSocket implements AutoCloseable {
     private static StreamSocket established(int fd) throws IOException {
         Descriptors.setOption(fd, IPPROTO_TCP, TCP_NODELAY, 1);
         Descriptors.setOption(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
-        Descriptors.setOption(fd, IPPROTO_TCP, TCP_KEEPIDLE, KEEPALIVE_SECONDS);
-        Descriptors.setOption(fd, IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_SECONDS);
+        Duration timeout = ActiveTimeouts.get().peer();
+        int probeSeconds = Math.clamp(timeout.toSeconds() / 8, 1, MAX_KEEPALIVE_SECONDS);
+        Descriptors.setOption(fd, IPPROTO_TCP, TCP_KEEPIDLE, probeSeconds);
+        Descriptors.setOption(fd, IPPROTO_TCP, TCP_KEEPINTVL, probeSeconds);
         StreamSocket socket = new StreamSocket(fd);
-        socket.peerTimeout(PEER_TIMEOUT_MILLIS);
+        socket.peerTimeout((int) timeout.toMillis());
         return socket;
     }
 
@@ -138,6 +140,24 @@ public final class StreamSocket implements AutoCloseable {
         TlsLayer layer = new TlsLayer(this, engine);
         layer.handshake();
         tls = layer;
+    }
+
+    /** Cuts this connection as soon as its peer is forbidden. Bytes that have already arrived are not read any more. */
+    public void cutWhenForbidden(PeerWatches watches, Identity peer) {
+        watch = watches.add(peer, () -> {
+            forbiddenPeer = peer;
+            cut();
+        });
+    }
+
+    private void requireUsable() throws IOException {
+        Identity forbidden = forbiddenPeer;
+        if (forbidden != null) {
+            throw new IOException("node " + forbidden.name() + " is forbidden");
+        }
+        if (closed) {
+            throw new IOException("the stream is closed");
+        }
     }
 
     /** Continues without encryption. Both ends must call this method while no data is on its way. */
@@ -212,9 +232,7 @@ public final class StreamSocket implements AutoCloseable {
     }
 
     private int receive(long address, int length, int flags) throws IOException {
-        if (closed) {
-            throw new IOException("the stream is closed");
-        }
+        requireUsable();
         long got;
         do {
             got = Kernel.call(Nr.RECVFROM, fd, address, length, flags, 0, 0);
@@ -225,7 +243,11 @@ public final class StreamSocket implements AutoCloseable {
         if (Kernel.failed(got)) {
             throw new IOException("reading from a stream: " + Errno.name((int) -got));
         }
-        return got == 0 ? -1 : (int) got;
+        if (got == 0) {
+            requireUsable();
+            return -1;
+        }
+        return (int) got;
     }
 
     /** Reads exactly {@code length} bytes. */
@@ -252,9 +274,7 @@ public final class StreamSocket implements AutoCloseable {
 
     /** Writes {@code length} bytes from a pipe. The socket must not be encrypted. */
     void write(FilePipe pipe, long length, boolean moreFollows) throws IOException {
-        if (closed) {
-            throw new IOException("the stream is closed");
-        }
+        requireUsable();
         long got = pipe.drain(fd, length, moreFollows);
         if (got != length) {
             throw new IOException("writing to a stream: " + (got < 0 ? Errno.name((int) -got) : "the pipe is empty"));
@@ -273,9 +293,7 @@ public final class StreamSocket implements AutoCloseable {
     /** Writes bytes without encrypting them. */
     void writeRaw(long address, long length, boolean moreFollows) throws IOException {
         int flags = MSG_NOSIGNAL | (moreFollows ? MSG_MORE : 0);
-        if (closed) {
-            throw new IOException("the stream is closed");
-        }
+        requireUsable();
         long done = 0;
         while (done < length) {
             long got = Kernel.call(Nr.SENDTO, fd, address + done, length - done, flags, 0, 0);
@@ -309,6 +327,7 @@ public final class StreamSocket implements AutoCloseable {
         if (!closed) {
             closed = true;
             Descriptors.close(fd);
+            Optional.ofNullable(watch).ifPresent(PeerWatches.Watch::close);
         }
     }
 

@@ -81,8 +81,7 @@ final class Vdso {
 
     private static boolean unused(byte[] image, int at) {
         byte[] now = Arrays.copyOfRange(image, at, at + ParasiteLayout.INJECTION_POINT_BYTES);
-        return Arrays.equals(now, new byte[ParasiteLayout.INJECTION_POINT_BYTES])
-                || Arrays.equals(now, Parasite.injectionPointCode());
+        return Arrays.equals(now, new byte[ParasiteLayout.INJECTION_POINT_BYTES]) || Parasite.isInjectionPointCode(now);
     }
 
     private static int syscallOffset(byte[] image) {

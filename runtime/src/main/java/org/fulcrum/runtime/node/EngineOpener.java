@@ -1,14 +1,16 @@
 package org.fulcrum.runtime.node;
 
 import java.io.IOException;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.job.JobConnections;
 import org.fulcrum.runtime.job.JobOwner;
 import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.Peers;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.StreamServer;
 
 /**
@@ -22,10 +24,15 @@ public interface EngineOpener {
      * @param engine the engine
      * @param streamPort port at which the engine accepts streams from other nodes
      * @param cpu processor features of the node that programs may use
-     * @param jobTickets opens the stream port for one job of an owner
+     * @param jobTickets opens the stream port for one job of an owner, whose caller is on the given node
+     * @param jobConnections the connections of jobs with other nodes
      */
     record RunningEngine(
-            Engine engine, StreamServer streamPort, CpuFeatures cpu, Function<JobOwner, JobTicket> jobTickets) {}
+            Engine engine,
+            StreamServer streamPort,
+            CpuFeatures cpu,
+            BiFunction<JobOwner, Identity, JobTicket> jobTickets,
+            JobConnections jobConnections) {}
 
     /**
      * Starts the engine.

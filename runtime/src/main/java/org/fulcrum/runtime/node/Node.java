@@ -5,8 +5,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.cluster.NodeRequests;
 import org.fulcrum.runtime.cluster.RequestServer;
 import org.fulcrum.runtime.job.JobRules;
@@ -17,6 +19,7 @@ import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.access.AuditLog;
 import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.access.SystemAccounts;
+import org.fulcrum.runtime.node.archive.LossSource;
 import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.archive.PolledLosses;
 import org.fulcrum.runtime.node.config.LiveConfig;
@@ -25,8 +28,10 @@ import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.FramedRequests;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.ObserverReport;
+import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.metrics.MetricsServer;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
+import org.fulcrum.runtime.node.operator.ForbiddenNodes;
 import org.fulcrum.runtime.node.operator.HomeNodeRequests;
 import org.fulcrum.runtime.node.operator.JobAdmission;
 import org.fulcrum.runtime.node.operator.PolicyCommands;
@@ -52,6 +57,7 @@ import org.fulcrum.runtime.scheduling.RootMoveOrders;
 import org.fulcrum.runtime.scheduling.ScriptWatch;
 import org.fulcrum.runtime.scheduling.SiteDetachment;
 import org.fulcrum.runtime.scheduling.Steering;
+import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.People;
 import org.slf4j.Logger;
@@ -79,6 +85,7 @@ public final class Node implements AutoCloseable {
     private final LiveConfig liveConfig;
     private final Membership membership;
     private final Optional<EngineParts> working;
+    private final LossSource losses;
     private final LocalServer server;
 
     /** Replaces {@code stop.own} in a restart. */
@@ -105,14 +112,12 @@ public final class Node implements AutoCloseable {
         this.liveConfig = liveConfig;
         this.membership = membership;
         this.working = working;
+        this.losses = working.map(w -> w.archive().losses()).orElseGet(() -> new PolledLosses(membership));
         this.server = LocalServer.open(
                 config.socketPath(),
                 new LocalVerbs(
                         new ClusterOperator.MemberParts(
-                                config.name(),
-                                membership,
-                                working.map(EngineParts::shared),
-                                working.map(w -> w.archive().losses()).orElseGet(() -> new PolledLosses(membership))),
+                                config.name(), membership, working.map(EngineParts::shared), losses),
                         access,
                         liveConfig));
     }
@@ -143,7 +148,7 @@ public final class Node implements AutoCloseable {
         NodeAccess access = accessOf.apply(membership.clusterState());
         try {
             Node node = config.observer()
-                    ? startObserver(liveConfig, membership, incarnation, access)
+                    ? startObserver(liveConfig, credentials, membership, incarnation, access)
                     : working(liveConfig, credentials, membership, incarnation, access, opener);
             config.metrics().ifPresent(address -> node.openMetrics(address, credentials));
             LOG.info(
@@ -165,6 +170,7 @@ public final class Node implements AutoCloseable {
             closeMetrics = MetricsServer.open(
                     address,
                     membership.clusterState(),
+                    this::snapshotForMetrics,
                     credentials,
                     working.map(w -> w.shared().engine()))::close;
         } catch (IOException failed) {
@@ -176,9 +182,17 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private static Node startObserver(LiveConfig liveConfig, Membership membership, long incarnation, NodeAccess access)
+    private ClusterSnapshot snapshotForMetrics() {
+        CompletableFuture<?> unusedEnd = losses.refresh();
+        return losses.addTo(
+                membership.clusterState().snapshot(), new Visibility(Caller.runtimeOf(config.name()), true));
+    }
+
+    private static Node startObserver(
+            LiveConfig liveConfig, Credentials credentials, Membership membership, long incarnation, NodeAccess access)
             throws IOException {
         NodeConfig config = liveConfig.current();
+        membership.policy().onForbiddenChange(names -> credentials.watches().checkAll());
         membership.startHeartbeat(new ObserverReport(config.name(), config.cluster(), incarnation), report -> {});
         return new Node(liveConfig, membership, access, Optional.empty());
     }
@@ -216,6 +230,8 @@ public final class Node implements AutoCloseable {
             Placement placement = new Placement(inputs, engine, sender);
             FileSurvey fileSurvey = new FileSurvey(inputs, engine);
             ScriptWatch scriptWatch = new ScriptWatch(peerEstimates);
+            ForbiddenNodes forbiddenNodes = new ForbiddenNodes(engine, opened.jobConnections(), credentials.watches());
+            membership.policy().onForbiddenChange(forbiddenNodes::update);
             HomeNodeRequests homeRequests = new HomeNodeRequests(
                     inputs,
                     engine,
@@ -223,8 +239,9 @@ public final class Node implements AutoCloseable {
                     nodeDrain,
                     new DrainPreview(inputs, engine, moves),
                     new JobAdmission(config.name(), jobRules, opened.jobTickets()),
+                    forbiddenNodes,
                     membership::refreshOwnReport);
-            NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation);
+            NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation, config.timeouts());
             engine.onEndedMove(archive::moveEnded);
             RequestServer requestServer = requests.answerWith(
                     homeRequests, new PolicyCommands(membership), archive.server(), config.clusterPort());
@@ -256,8 +273,8 @@ public final class Node implements AutoCloseable {
             nodeDrain.start();
             placement.start();
             FramedRequests.serve(opened.streamPort(), requestServer::serve);
-            ClusterOperator.NodeParts shared =
-                    new ClusterOperator.NodeParts(homeRequests, engine, placement, new JobHosts(inputs), jobRules);
+            ClusterOperator.NodeParts shared = new ClusterOperator.NodeParts(
+                    homeRequests, engine, placement, new JobHosts(inputs), jobRules, opened.jobConnections());
             // The local socket opens last. All parts that answer local callers are ready by then.
             return new Node(
                     liveConfig,

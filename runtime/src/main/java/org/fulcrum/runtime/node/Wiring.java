@@ -3,7 +3,9 @@ package org.fulcrum.runtime.node;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.job.JobConnections;
 import org.fulcrum.runtime.job.JobReception;
+import org.fulcrum.runtime.linux.ActiveTimeouts;
 import org.fulcrum.runtime.linux.measure.CpuInfo;
 import org.fulcrum.runtime.move.EngineSettings;
 import org.fulcrum.runtime.move.LiveEngine;
@@ -19,6 +21,7 @@ final class Wiring {
     /** Starts the engine with the settings from a node's configuration. */
     static EngineOpener.RunningEngine startEngine(NodeConfig config, Credentials credentials, Peers peers)
             throws IOException {
+        ActiveTimeouts.set(config.timeouts());
         CpuFeatures cpu = CpuInfo.features().without(config.cpuHide());
         Path programs = ProgramDirectory.of(config);
         LiveEngine engine = LiveEngine.start(
@@ -37,9 +40,15 @@ final class Wiring {
                 credentials,
                 config.security().protectsAllStreams());
         try {
-            JobReception jobs =
-                    new JobReception(engine.streamServer(), config.bindAddress(), programs, config.socketPath());
-            return new EngineOpener.RunningEngine(engine, engine.streamServer(), cpu, jobs::expect);
+            JobConnections connections = new JobConnections(config.name(), config.runDirectory());
+            JobReception jobs = new JobReception(
+                    engine.streamServer(),
+                    config.bindAddress(),
+                    programs,
+                    config.socketPath(),
+                    connections,
+                    credentials::isForbidden);
+            return new EngineOpener.RunningEngine(engine, engine.streamServer(), cpu, jobs::expect, connections);
         } catch (IOException failed) {
             engine.stop(true);
             throw failed;

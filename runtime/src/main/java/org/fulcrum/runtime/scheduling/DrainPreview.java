@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.scheduling;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Reason;
@@ -24,6 +27,12 @@ import org.fulcrum.runtime.move.Reservation;
 public final class DrainPreview {
     /** Max number of targets that are asked per program. */
     private static final int MAX_ROUNDS = 3;
+
+    /** Max number of open questions. A node answers at most 256 at a time. */
+    private static final int MAX_OPEN_QUESTIONS = 16;
+
+    /** No program is examined after this time, because a question for the plan times out after 5 s. */
+    private static final Duration EXAMINATION_TIME = Duration.ofSeconds(3);
 
     private final BalanceInputs inputs;
     private final Engine engine;
@@ -47,16 +56,19 @@ public final class DrainPreview {
     /**
      * Returns where each program would move if the node was drained now. Asks the home node of each program whether the
      * program can move, and waits for the answers. If a target refuses a program, the plan is made again with another
-     * target.
+     * target. Programs that could not be examined within 3 s are listed with their planned target.
      */
     public DrainPlan plan() {
+        long deadline = System.nanoTime() + EXAMINATION_TIME.toNanos();
+        Semaphore permits = new Semaphore(MAX_OPEN_QUESTIONS);
         List<ProcessKey> programs = targets.programsHere();
         Map<String, Set<String>> failedTargets = new HashMap<>();
         Map<Question, CompletableFuture<Optional<Blocker>>> asked = new HashMap<>();
         for (int round = 1; ; round++) {
             DrainSteps drain = targets.select(programs, 0, failedTargets);
             List<CompletableFuture<Optional<Blocker>>> answers = drain.steps().stream()
-                    .map(step -> asked.computeIfAbsent(new Question(step.process(), step.to()), this::blocker))
+                    .map(step -> asked.computeIfAbsent(
+                            new Question(step.process(), step.to()), question -> blocker(question, permits, deadline)))
                     .toList();
             boolean hasNewRefusal = false;
             for (int i = 0; i < answers.size(); i++) {
@@ -94,11 +106,25 @@ public final class DrainPreview {
         return new DrainPlan(inputs.self(), departures, staying, deputies(), drain.seconds());
     }
 
-    private CompletableFuture<Optional<Blocker>> blocker(Question question) {
+    private CompletableFuture<Optional<Blocker>> blocker(Question question, Semaphore permits, long deadline) {
+        if (!acquire(permits, deadline)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         return moves.explain(NodeViews.processKey(question.process()), question.target())
+                .whenComplete((verdict, failed) -> permits.release())
                 .handle((verdict, failed) -> failed != null
                         ? Optional.of(new Blocker(NodeDrain.messageOf(failed), false))
                         : blocker(verdict));
+    }
+
+    private static boolean acquire(Semaphore permits, long deadline) {
+        try {
+            long leftNanos = deadline - System.nanoTime();
+            return leftNanos > 0 && permits.tryAcquire(leftNanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     private static Optional<Blocker> blocker(Verdict verdict) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.cluster.GuestReport;
@@ -70,10 +71,13 @@ final class LocalProcesses {
                         estimates.missingFileBytes(key)));
             }
         }
+        Map<String, Map<Integer, HomeReport>> homesByNode = new HashMap<>();
         for (GuestReport guest : own.guests()) {
             ProcessKey key = guest.key();
             Optional<NodeReport> homeNode = NodeViews.reportOf(key.home(), rows);
-            Optional<HomeReport> home = homeNode.flatMap(n -> home(key, n));
+            Optional<HomeReport> home = homeNode.map(node -> homesByNode
+                    .computeIfAbsent(node.name(), name -> byPid(node))
+                    .get(key.pid()));
             String stayReason = home.map(h -> stayReason(key, h, h.residency() == Residency.AWAY, estimates))
                     .orElse(NOT_REPORTED);
             processes.add(NodeViews.processView(
@@ -108,7 +112,8 @@ final class LocalProcesses {
         return home.terms().automatic() ? estimates.stayReason(key.toString()).orElse("") : NO_AUTOMATIC_MOVES;
     }
 
-    private static Optional<HomeReport> home(ProcessKey key, NodeReport report) {
-        return report.homes().stream().filter(home -> home.pid() == key.pid()).findFirst();
+    private static Map<Integer, HomeReport> byPid(NodeReport report) {
+        return report.homes().stream()
+                .collect(Collectors.toMap(HomeReport::pid, home -> home, (first, second) -> first));
     }
 }

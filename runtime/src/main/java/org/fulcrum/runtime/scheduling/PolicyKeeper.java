@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.SiteOrder;
@@ -38,6 +39,7 @@ public final class PolicyKeeper {
     private volatile Parameters parameters;
     private volatile Set<String> detached;
     private volatile Set<String> forbidden = Set.of();
+    private Consumer<Set<String>> forbiddenListener = names -> {};
 
     /**
      * Reads the stored policy. If there is none, uses {@code initial}.
@@ -77,8 +79,17 @@ public final class PolicyKeeper {
         policy = parsed;
         parameters = policy.parameters();
         detached = policy.detached();
-        forbidden = policy.forbidden();
         versionedPolicy = next;
+        if (!forbidden.equals(policy.forbidden())) {
+            forbidden = policy.forbidden();
+            forbiddenListener.accept(forbidden);
+        }
+    }
+
+    /** Calls a listener with the forbidden names, now and after each change. The listener must not block. */
+    public synchronized void onForbiddenChange(Consumer<Set<String>> listener) {
+        forbiddenListener = listener;
+        listener.accept(forbidden);
     }
 
     /** Replaces the configured policy. It applies only until somebody changes the policy of the cluster. */

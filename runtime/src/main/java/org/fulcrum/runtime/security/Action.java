@@ -19,6 +19,7 @@ public enum Action {
     POLICY(Role.ADMIN, "change the policy of the cluster"),
     SITE(Role.ADMIN, "detach a site or attach it again"),
     KEY(Role.ADMIN, "forbid or allow a node or person"),
+    KEY_PLAN(Role.ADMIN, "see which programs end when a node is forbidden"),
     RELOAD(Role.ADMIN, "reload the configuration of a node"),
     /** A step of a move or of a message between two nodes. */
     NODE_REQUEST(Role.ADMIN, "send the requests of nodes");
@@ -47,6 +48,6 @@ public enum Action {
 
     /** Returns whether this action is an order. Other actions appear in the audit log only when they are refused. */
     public boolean isOrder() {
-        return this != VIEW && this != EXPLAIN && this != DRAIN_PLAN && this != NODE_REQUEST;
+        return this != VIEW && this != EXPLAIN && this != DRAIN_PLAN && this != KEY_PLAN && this != NODE_REQUEST;
     }
 }

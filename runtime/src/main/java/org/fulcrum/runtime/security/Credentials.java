@@ -47,6 +47,9 @@ public final class Credentials {
     private final KeyLoader loader;
     private final InstantSource clock;
     private final ReentrantLock refreshing = new ReentrantLock();
+    // A person keeps an open connection, and gets the reason with each refused request.
+    private final PeerWatches watches = new PeerWatches(peer -> peer.isNode() && isForbidden(peer));
+
     private volatile Predicate<Identity> forbidden = anyone -> false;
     private volatile @Nullable Generation generation;
     private List<?> stamp = List.of();
@@ -199,6 +202,11 @@ public final class Credentials {
     /** Returns whether the certificates of a node or person are refused. */
     public boolean isForbidden(Identity holder) {
         return forbidden.test(holder);
+    }
+
+    /** Returns the actions that run when a node is forbidden. */
+    public PeerWatches watches() {
+        return watches;
     }
 
     /** Returns one end of a connection, before its handshake. */

@@ -74,6 +74,7 @@ public final class StreamClient {
             socket.timeout(StreamServer.OPEN_TIMEOUT_MILLIS);
             if (credentials.enabled()) {
                 Identity peer = stream.startTls(credentials, true);
+                socket.cutWhenForbidden(credentials.watches(), peer);
                 if (!Tickets.token(number, peer).equals(token)) {
                     throw new Refused(node + " is " + peer + ", which is not the expected node");
                 }

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.security.PeerWatches;
 import org.fulcrum.runtime.wire.Tickets.Ticket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,6 +105,11 @@ public final class StreamServer implements AutoCloseable {
      */
     public Identity holderAt(FrameStream stream) {
         return stream.peer().orElse(self());
+    }
+
+    /** Runs an action when the peer of a stream is forbidden, even if the stream has ended before. */
+    public PeerWatches.Watch whenForbidden(FrameStream stream, Runnable action) {
+        return credentials.watches().add(holderAt(stream), action);
     }
 
     /** Returns the token of a ticket with which the holder can connect once, within {@code lifeMillis} milliseconds. */
@@ -201,7 +207,7 @@ public final class StreamServer implements AutoCloseable {
             if (!credentials.enabled()) {
                 throw new Refused("the peer uses TLS, but this node has security=off");
             }
-            stream.startTls(credentials, false);
+            stream.socket().cutWhenForbidden(credentials.watches(), stream.startTls(credentials, false));
         }
         stream.limit(MAX_OPEN_BYTES);
         stream.receive();

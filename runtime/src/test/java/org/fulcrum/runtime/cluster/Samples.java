@@ -92,6 +92,10 @@ final class Samples {
         all.put(
                 "PolicyAnswer",
                 new ControlMessage.PolicyAnswer(39, new ControlMessage.VersionedPolicy(3, "n2", "ann@n2", 5, "")));
+        all.put("ForbidPlanQuestion", new ControlMessage.ForbidPlanQuestion(50, "n3"));
+        all.put("ForbidPlanAnswer", new ControlMessage.ForbidPlanAnswer(51, List.of(KEY)));
+        all.put("ListsQuestion", new ControlMessage.ListsQuestion(52));
+        all.put("ListsAnswer", new ControlMessage.ListsAnswer(53, report()));
         all.put("KeysQuestion", new ControlMessage.KeysQuestion(40));
         all.put("KeysAnswer", new ControlMessage.KeysAnswer(41, "00ff"));
         all.put("CheckupQuestion", new ControlMessage.CheckupQuestion(44, 7800, 40000));

@@ -55,7 +55,7 @@ class WireCodecTest {
     void everyMessageHasAGoldenSample() {
         long kinds =
                 Samples.all().values().stream().map(Object::getClass).distinct().count();
-        assertEquals(39, kinds);
+        assertEquals(43, kinds);
     }
 
     @Test

@@ -21,12 +21,14 @@ import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.job.JobConnections;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.platform.DefaultPaths;
+import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
@@ -116,7 +118,8 @@ public final class SmallCluster implements AutoCloseable {
                         false,
                         Map.of(Role.ADMIN, List.of(System.getProperty("user.name"))),
                         Optional.empty()),
-                Optional.empty());
+                Optional.empty(),
+                OutageTimeouts.DEFAULT);
         Node node = Node.start(
                 new LiveConfig(directory.resolve(name + ".properties"), Map.of(), config),
                 config.credentials(),
@@ -129,7 +132,8 @@ public final class SmallCluster implements AutoCloseable {
                             engine,
                             port,
                             CpuFeatures.of(List.of("avx2")),
-                            owner -> new JobTicket("127.0.0.1", 7801, ""));
+                            (owner, callerNode) -> new JobTicket("127.0.0.1", 7801, ""),
+                            new JobConnections(name, c.runDirectory()));
                 });
         nodes.put(name, node);
         if (seeds.isEmpty()) {

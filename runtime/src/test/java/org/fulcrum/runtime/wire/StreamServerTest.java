@@ -134,6 +134,51 @@ class StreamServerTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {Frames.PURPOSE_HOST, Frames.PURPOSE_PAGES, Frames.PURPOSE_MAIL, Frames.PURPOSE_REQUESTS})
+    void streamsOfAForbiddenNodeAreCutInBothRoles(int purpose) throws Exception {
+        Credentials own = Credentials.of(KEY, Identity.node("a", "n3"));
+        try (StreamServer port = new StreamServer(HOST, 0, own)) {
+            String host = HOST.getHostAddress();
+            try (FrameStream sender = new StreamClient(ISSUER)
+                            .open(
+                                    host,
+                                    port.port(),
+                                    port.issueToken(purpose, ISSUER.self(), TOKEN_LIFE_MILLIS, accepted::add),
+                                    purpose);
+                    FrameStream incoming = accepted.take();
+                    FrameStream outgoing = port.client()
+                            .open(
+                                    host,
+                                    server.port(),
+                                    server.issueToken(purpose, own.self(), TOKEN_LIFE_MILLIS, accepted::add),
+                                    purpose);
+                    FrameStream receiver = accepted.take();
+                    FrameStream otherSender = new StreamClient(HOLDER)
+                            .open(
+                                    host,
+                                    port.port(),
+                                    port.issueToken(purpose, HOLDER.self(), TOKEN_LIFE_MILLIS, accepted::add),
+                                    purpose);
+                    FrameStream other = accepted.take()) {
+                sender.send(1, 0, Wire.text("sent before"));
+
+                own.forbid(ISSUER.self()::equals);
+                own.watches().checkAll();
+
+                assertEquals(
+                        "node n1 is forbidden",
+                        assertThrows(IOException.class, incoming::receive).getMessage());
+                assertThrows(IOException.class, () -> outgoing.send(1, 0, new byte[0]));
+                assertThrows(IOException.class, sender::receive);
+                assertThrows(IOException.class, receiver::receive);
+                otherSender.send(1, 0, Wire.text("data"));
+                other.receive();
+                assertEquals("data", Wire.text(other.payload()));
+            }
+        }
+    }
+
     @Test
     void tokenOpensPortOnlyOnce() throws Exception {
         String token = issueToken(Frames.PURPOSE_PAGES, TOKEN_LIFE_MILLIS);

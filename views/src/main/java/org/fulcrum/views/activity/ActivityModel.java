@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.decisions.ReasonText;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.MoveProgress;
+import org.fulcrum.views.kit.OutageText;
 import org.fulcrum.views.kit.SnapshotIndex;
 
 /** Converts the recent moves and the deaths of nodes in a snapshot to rows of text. */
@@ -28,7 +29,7 @@ public final class ActivityModel {
         SUCCEEDED,
         /** The move succeeded, and the program has ended since. */
         ENDED,
-        /** The program was not moved. It continues on its old node, or it has ended. */
+        /** The program was not moved. It continues on its old node, or it has ended. Or a node does not respond. */
         FAILED,
         /** The program or the node is gone. */
         LOST
@@ -64,16 +65,15 @@ public final class ActivityModel {
     }
 
     private static Row row(NodeLoss loss, Instant now) {
-        String lost = loss.programs().isEmpty()
-                ? ""
-                : "; " + Formats.quantity(loss.programs().size(), "program") + " lost";
+        String programs = OutageText.programs(loss);
+        String what = !loss.silent() ? "died" : loss.back() ? "was cut off" : "not responding";
         return new Row(
                 loss.node(),
-                State.LOST,
+                loss.silent() && loss.programs().isEmpty() ? State.FAILED : State.LOST,
                 "node " + loss.node(),
                 "",
                 1,
-                "died" + lost + (loss.back() ? "; runs again" : ""),
+                what + (programs.isEmpty() ? "" : "; " + programs) + (loss.back() ? "; runs again" : ""),
                 Math.max(0, Duration.between(loss.since(), now).toMillis()));
     }
 

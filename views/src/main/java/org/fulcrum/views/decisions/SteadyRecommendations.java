@@ -131,8 +131,8 @@ public final class SteadyRecommendations {
         if (!program.node().equals(move.from())) {
             return Optional.of("the program runs on " + program.node() + " now");
         }
-        if (latest.isDead(move.to())) {
-            return Optional.of(move.to() + " is dead");
+        if (latest.isDown(move.to())) {
+            return Optional.of(move.to() + " is " + latest.downWord(move.to()));
         }
         NodeSnapshot target = latest.node(move.to()).orElse(null);
         if (target == null) {

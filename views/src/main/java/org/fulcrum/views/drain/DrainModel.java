@@ -82,9 +82,9 @@ public final class DrainModel extends PlanModel {
     /** Returns what the pane shows now. */
     public DrainStage stage() {
         if (subject()
-                .flatMap(name -> index().filter(cluster -> cluster.isDead(name)))
+                .flatMap(name -> index().filter(cluster -> cluster.isDown(name)))
                 .isPresent()) {
-            return DrainStage.DEAD;
+            return DrainStage.DOWN;
         }
         return nodeSnapshot().isEmpty()
                 ? DrainStage.ABSENT

@@ -14,8 +14,8 @@ public enum DrainStage {
     DRAINING,
     /** The drain is complete: no process runs on the node. */
     DRAINED,
-    /** The node has died, so it accepts no orders. */
-    DEAD,
+    /** The node does not respond or has died, so it accepts no orders. */
+    DOWN,
     /** The node is not in the cluster now. */
     ABSENT;
 

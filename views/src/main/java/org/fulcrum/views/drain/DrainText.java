@@ -16,7 +16,7 @@ final class DrainText {
         return switch (stage) {
             case CORDONING, CORDONED -> "Cordon " + node;
             case PLANNING, DRAINING, DRAINED -> "Drain " + node;
-            case DEAD, ABSENT -> node;
+            case DOWN, ABSENT -> node;
         };
     }
 
@@ -28,7 +28,7 @@ final class DrainText {
             case PLANNING -> plan(model.plan(), node);
             case DRAINING -> progress(model.progress(), node);
             case DRAINED -> "Nothing runs on " + node + " any more.";
-            case DEAD -> node + " is dead, so it cannot be drained or cordoned.";
+            case DOWN -> node + " gives no answer, so it cannot be drained or cordoned.";
             case ABSENT -> node + " is not in the cluster now. Its state is shown when it is back.";
         };
     }
@@ -74,7 +74,7 @@ final class DrainText {
                         ? known.plan().deputies()
                         : 0;
             case DRAINED -> model.deputies();
-            case CORDONING, CORDONED, DRAINING, DEAD, ABSENT -> 0;
+            case CORDONING, CORDONED, DRAINING, DOWN, ABSENT -> 0;
         };
         String elsewhere = count == 1
                 ? " runs on another node. It still needs %s for its files and connections, and is lost"

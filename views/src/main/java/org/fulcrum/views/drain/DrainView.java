@@ -96,7 +96,7 @@ public final class DrainView extends PlanView {
     protected void render(String node) {
         DrainStage stage = model.stage();
         NodeAvailability availability = model.availability();
-        badge.show(stage == DrainStage.DEAD ? NodeAvailability.OPEN : availability, model.isSafeToSwitchOff());
+        badge.show(stage == DrainStage.DOWN ? NodeAvailability.OPEN : availability, model.isSafeToSwitchOff());
         switchOff.show(model.switchOffText(), model.isSafeToSwitchOff());
         showIfAny(stateDescription, availability.isOpen() ? "" : Formats.order(availability, ZoneId.systemDefault()));
         showState(
@@ -127,6 +127,6 @@ public final class DrainView extends PlanView {
         revert.setText(DrainText.acceptLabel(stage));
         showButtons(
                 stage.asksForReason(),
-                stage != DrainStage.ABSENT && stage != DrainStage.DEAD && !availability.isOpen());
+                stage != DrainStage.ABSENT && stage != DrainStage.DOWN && !availability.isOpen());
     }
 }

@@ -38,7 +38,7 @@ public final class AutomationText {
     private static Map<String, Integer> levels(SnapshotIndex cluster) {
         Map<String, Integer> counts = new TreeMap<>();
         for (NodeSnapshot node : cluster.nodes()) {
-            if (!cluster.isDead(node.name()) && LocalSite.contains(cluster, node)) {
+            if (!cluster.isDown(node.name()) && LocalSite.contains(cluster, node)) {
                 counts.merge(node.automation().isEmpty() ? UNKNOWN : node.automation(), 1, Integer::sum);
             }
         }

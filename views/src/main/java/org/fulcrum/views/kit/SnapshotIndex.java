@@ -25,6 +25,7 @@ public final class SnapshotIndex {
     private final Map<String, NodeSnapshot> nodesByName = new HashMap<>();
     private final Map<String, NodeLoss> losses = new HashMap<>();
     private final Map<ProcessKey, String> lostWith = new HashMap<>();
+    private final Map<ProcessKey, String> unreachableWith;
     private final Map<String, List<ProcessSnapshot>> programsByNode = new HashMap<>();
     private final Map<String, List<ProcessSnapshot>> awayByHome = new HashMap<>();
     private final int awayCount;
@@ -42,6 +43,7 @@ public final class SnapshotIndex {
             losses.put(loss.node(), loss);
             loss.programs().forEach(program -> lostWith.put(program.key(), loss.node()));
         }
+        unreachableWith = snapshot.unreachablePrograms();
         int away = 0;
         for (ProcessSnapshot program : snapshot.processes()) {
             if (isLost(program)) {
@@ -70,7 +72,8 @@ public final class SnapshotIndex {
     }
 
     /**
-     * Returns the nodes without observers, sorted by name. A dead node is among them while its last report is known.
+     * Returns the nodes without observers, sorted by name. A node that is down is among them while its last report is
+     * known.
      */
     public List<NodeSnapshot> nodes() {
         return nodes;
@@ -81,22 +84,37 @@ public final class SnapshotIndex {
         return Optional.ofNullable(nodesByName.get(name));
     }
 
-    /** Returns the death of a node that nobody has dismissed yet. */
+    /** Returns the outage of a node that nobody has dismissed yet. */
     public Optional<NodeLoss> loss(String node) {
         return Optional.ofNullable(losses.get(node));
     }
 
-    /** Returns whether a node has died and has not come back. */
-    public boolean isDead(String node) {
+    /** Returns the state of a node that is down, for people: "not responding" or "dead". */
+    public String downWord(String node) {
+        return loss(node).map(NodeLoss::word).orElse("dead");
+    }
+
+    /** Returns whether a node does not respond, but is not known to be dead. */
+    public boolean isNotResponding(String node) {
+        return loss(node).filter(NodeLoss::isNotResponding).isPresent();
+    }
+
+    /** Returns the programs that may still run, each with the node that gives no answer. */
+    public Map<ProcessKey, String> unreachablePrograms() {
+        return Collections.unmodifiableMap(unreachableWith);
+    }
+
+    /** Returns whether a node does not respond or has died, and has not come back. */
+    public boolean isDown(String node) {
         NodeLoss loss = losses.get(node);
         return loss != null && !loss.back();
     }
 
-    /** Returns whether a program of the snapshot is lost, or runs on a dead node, or has a dead home node. */
+    /** Returns whether a program of the snapshot is lost, or depends on a dead node and is not known to outlive it. */
     public boolean isLost(ProcessSnapshot program) {
         return program.residency() == Residency.LOST
-                || isDead(program.node())
-                || isDead(program.key().home());
+                || (!unreachableWith.containsKey(program.key())
+                        && (isDown(program.node()) || isDown(program.key().home())));
     }
 
     /** Returns the lost programs, each with the node that the program was lost with. */
@@ -123,12 +141,12 @@ public final class SnapshotIndex {
                 .toList();
     }
 
-    /** Returns the nodes of the local site that are not dead, sorted by name. */
+    /** Returns the nodes of the local site that are not down, sorted by name. */
     public List<NodeSnapshot> presentNodes() {
         Optional<String> site = localSite();
         return nodes.stream()
                 .filter(node ->
-                        !isDead(node.name()) && (site.isEmpty() || site.get().equals(node.site())))
+                        !isDown(node.name()) && (site.isEmpty() || site.get().equals(node.site())))
                 .toList();
     }
 

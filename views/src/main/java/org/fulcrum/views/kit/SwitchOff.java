@@ -22,7 +22,7 @@ public final class SwitchOff {
     }
 
     private static Optional<String> objection(SnapshotIndex cluster, String name) {
-        if (cluster.isDead(name)) {
+        if (cluster.isDown(name)) {
             // Only the network may have failed, so programs may still run on the machine.
             return Optional.of("unknown, the node does not answer");
         }

@@ -103,9 +103,9 @@ public final class MapController {
 
     /** Asks whether programs can move to a node. Calls the listener immediately, and again with the answer. */
     void requestPreflight(List<ProcessSnapshot> programs, String node, Consumer<Preflight> listener) {
-        if (model.isDead(node)) {
-            listener.accept(
-                    new Preflight.Answered(Verdict.of(List.of(Reason.blocker("dead", node + " is dead")), 0, 0)));
+        if (model.isDown(node)) {
+            listener.accept(new Preflight.Answered(
+                    Verdict.of(List.of(Reason.blocker("dead", node + " is " + model.downWord(node))), 0, 0)));
         } else {
             GroupPreflight.request(preflight, programs, node, listener);
         }
@@ -121,14 +121,14 @@ public final class MapController {
         }
     }
 
-    /** Removes the death of a node, and the list of its lost programs, from all consoles. */
+    /** Removes the outage of a node, and the list of its lost programs, from all consoles. */
     public void dismiss(String node) {
         Answer.deliver(
                 operator.dismissLoss(node),
                 fxThread,
                 loss -> notices.show(
-                        Notice.of(Notice.Tone.NEUTRAL, "Dismissed the death of " + node + ". Events still lists it.")),
-                why -> showWarning("The death of " + node + " was not dismissed: " + why));
+                        Notice.of(Notice.Tone.NEUTRAL, "Dismissed the outage of " + node + ". Events still lists it.")),
+                why -> showWarning("The outage of " + node + " was not dismissed: " + why));
     }
 
     private void showWarning(String text) {

@@ -43,8 +43,17 @@ public final class MapModel {
             return node.name();
         }
 
-        boolean isDead() {
-            return trouble == Trouble.DEAD;
+        boolean isDown() {
+            return trouble == Trouble.DEAD || isNotResponding();
+        }
+
+        boolean isNotResponding() {
+            return trouble == Trouble.NOT_RESPONDING;
+        }
+
+        /** Returns the state of a node that is down, for people. */
+        String downWord() {
+            return loss.map(NodeLoss::word).orElse("");
         }
     }
 
@@ -271,11 +280,15 @@ public final class MapModel {
     List<NodeSnapshot> targets() {
         return live == null
                 ? List.of()
-                : live.nodes().stream().filter(node -> !isDead(node.name())).toList();
+                : live.nodes().stream().filter(node -> !isDown(node.name())).toList();
     }
 
-    boolean isDead(String node) {
-        return live != null && live.isDead(node);
+    boolean isDown(String node) {
+        return live != null && live.isDown(node);
+    }
+
+    String downWord(String node) {
+        return live == null ? "" : live.downWord(node);
     }
 
     boolean isLost(ProcessKey key) {

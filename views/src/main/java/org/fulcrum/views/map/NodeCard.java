@@ -52,6 +52,7 @@ public final class NodeCard extends VBox implements NodeControl {
     private static final double FOOTER_HEIGHT = 14;
     private static final PseudoClass STALE = PseudoClass.getPseudoClass("stale");
     private static final PseudoClass SILENT = PseudoClass.getPseudoClass("silent");
+    private static final PseudoClass NOT_RESPONDING = PseudoClass.getPseudoClass("not-responding");
     private static final PseudoClass DEAD = PseudoClass.getPseudoClass("dead");
     private static final PseudoClass TARGET = PseudoClass.getPseudoClass("target");
     private static final PseudoClass POSSIBLE = PseudoClass.getPseudoClass("possible");
@@ -105,7 +106,7 @@ public final class NodeCard extends VBox implements NodeControl {
 
     /** Returns the height of a card with a number of places for chips, in pixels. */
     static double heightFor(MapModel.Card card, int places) {
-        double living = card.isDead()
+        double living = card.isDown()
                 ? 0
                 : FACTS_HEIGHT + Math.max(1, places) * (ProcessChip.HEIGHT + CHIP_GAP) + FOOTER_HEIGHT + 3 * GAP;
         return FRAME_HEIGHT
@@ -153,12 +154,15 @@ public final class NodeCard extends VBox implements NodeControl {
         shown = card;
         boolean drained = node.availability().state() == NodeAvailability.State.DRAINED;
         availability.show(
-                card.isDead() ? NodeAvailability.OPEN : node.availability(),
+                card.isDown() ? NodeAvailability.OPEN : node.availability(),
                 drained && SwitchOff.isSafe(cluster, name));
         emptyText.setText(
                 drained ? SwitchOff.text(cluster, name) : card.processes().isEmpty() ? "No program runs here" : "");
-        List.of(facts, chips, age).forEach(part -> part.setVisible(!card.isDead()));
-        deadBadge.setVisible(card.isDead());
+        List.of(facts, chips, age).forEach(part -> part.setVisible(!card.isDown()));
+        deadBadge.setVisible(card.isDown());
+        deadBadge.setText(card.downWord());
+        deadBadge.pseudoClassStateChanged(NOT_RESPONDING, card.isNotResponding());
+        pseudoClassStateChanged(NOT_RESPONDING, card.isNotResponding());
         losses.setVisible(card.loss().isPresent());
         card.loss().ifPresent(loss -> losses.show(loss, takesOrders));
         pseudoClassStateChanged(DEAD, card.loss().isPresent());
@@ -175,7 +179,7 @@ public final class NodeCard extends VBox implements NodeControl {
         if (details.isShowing()) {
             updateTooltip();
         }
-        setAccessibleText(card.isDead() ? "node " + name + ", dead" : NodeText.accessible(node));
+        setAccessibleText(card.isDown() ? "node " + name + ", " + card.downWord() : NodeText.accessible(node));
     }
 
     /** Updates the text of the tooltip. To save work, this is done only while the tooltip is visible. */
@@ -189,7 +193,7 @@ public final class NodeCard extends VBox implements NodeControl {
     void updateAge(long sinceSnapshotMillis) {
         if (shown != null) {
             long currentAge = shown.node().ageMillis() + sinceSnapshotMillis;
-            Freshness freshness = shown.isDead() ? Freshness.FRESH : Freshness.of(currentAge);
+            Freshness freshness = shown.isDown() ? Freshness.FRESH : Freshness.of(currentAge);
             age.show(currentAge);
             pseudoClassStateChanged(STALE, freshness == Freshness.STALE);
             pseudoClassStateChanged(SILENT, freshness == Freshness.SILENT);

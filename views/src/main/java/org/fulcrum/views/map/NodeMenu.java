@@ -14,7 +14,7 @@ import org.fulcrum.views.kit.NodeCommands;
 
 /**
  * Menu of a node's card or tile. The D key drains the node, the C key cordons the node, the O key lets the node take
- * programs again, and the I key opens its screen. The X key dismisses the death of a node.
+ * programs again, and the I key opens its screen. The X key dismisses the outage of a node.
  */
 final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
     private final MapModel model;
@@ -65,7 +65,7 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
             Optional<String> site = model.otherSite(node);
             if (site.isPresent()) {
                 items.add(otherSiteItem(node, site.get()));
-            } else if (!card.isDead()) {
+            } else if (!card.isDown()) {
                 items.addAll(orders(node, card.node().availability()));
             }
             items.add(item(
@@ -74,7 +74,7 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
                     KeyCode.I,
                     () -> commands.showNode().accept(node)));
             if (card.loss().isPresent()) {
-                items.add(item("node-dismiss", "Dismiss its death", KeyCode.X, () -> controller.dismiss(node)));
+                items.add(item("node-dismiss", "Dismiss its outage", KeyCode.X, () -> controller.dismiss(node)));
             }
         });
         return items;

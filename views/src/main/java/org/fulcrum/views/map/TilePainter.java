@@ -82,25 +82,25 @@ final class TilePainter {
     /** Draws one tile. A large tile also shows figures. */
     void draw(GraphicsContext canvas, Bounds at, MapModel.Card card, boolean large, long sinceSnapshotMillis) {
         NodeSnapshot node = card.node();
-        boolean silent = Freshness.of(node.ageMillis() + sinceSnapshotMillis) == Freshness.SILENT;
+        boolean dead = card.trouble() == Trouble.DEAD;
+        boolean silent =
+                card.isNotResponding() || Freshness.of(node.ageMillis() + sinceSnapshotMillis) == Freshness.SILENT;
         double left = at.getMinX() + PADDING;
         double width = at.getWidth() - 2 * PADDING;
-        canvas.setFill(paint(card.isDead() ? Ink.DEAD : silent ? Ink.SILENT : ground(node.demandPerCpu())));
+        canvas.setFill(paint(dead ? Ink.DEAD : silent ? Ink.SILENT : ground(node.demandPerCpu())));
         canvas.fillRect(at.getMinX(), at.getMinY(), at.getWidth(), at.getHeight());
-        canvas.setFill(paint(card.isDead() ? Ink.DEAD_TEXT : Ink.TEXT));
+        canvas.setFill(paint(dead ? Ink.DEAD_TEXT : Ink.TEXT));
         canvas.setFont(NAME);
         canvas.fillText(fit(card.name(), width), left, at.getMinY() + 16);
         canvas.setFont(FIGURE);
-        if (large || card.isDead() || silent) {
+        if (large || card.isDown() || silent) {
             canvas.fillText(
-                    card.isDead() ? "dead" : silent ? "silent" : NodeText.demand(node),
-                    left,
-                    at.getMinY() + (large ? 32 : 29));
+                    dead ? "dead" : silent ? "silent" : NodeText.demand(node), left, at.getMinY() + (large ? 32 : 29));
         }
         if (large) {
             canvas.fillText(programs(card), left, at.getMinY() + 47);
         }
-        if (!card.isDead() && !silent) {
+        if (!card.isDown() && !silent) {
             double top = at.getMaxY() - PADDING - BAR_HEIGHT;
             canvas.setFill(paint(Ink.TRACK));
             canvas.fillRect(left, top, width, BAR_HEIGHT);
@@ -142,7 +142,10 @@ final class TilePainter {
     private static String programs(MapModel.Card card) {
         NodeAvailability availability = card.node().availability();
         return card.loss()
-                .map(loss -> Formats.count(loss.programs().size()) + " lost")
+                .map(loss -> loss.programs().isEmpty()
+                                && (loss.silent() || !loss.unreachable().isEmpty())
+                        ? Formats.count(loss.unreachable().size()) + " cut off"
+                        : Formats.count(loss.programs().size()) + " lost")
                 .orElseGet(() -> availability.isOpen()
                         ? Formats.quantity(card.processes().size(), "program")
                         : availability.word());

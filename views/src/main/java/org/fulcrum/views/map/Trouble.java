@@ -10,6 +10,8 @@ import org.fulcrum.views.kit.LoadBar;
 public enum Trouble {
     /** The node has died. */
     DEAD,
+    /** The node is missing in the group, but is not known to be dead. */
+    NOT_RESPONDING,
     /** The node runs again, but nobody has dismissed its losses. */
     LOSSES,
     /** The node sends no news. */
@@ -29,6 +31,9 @@ public enum Trouble {
     /** Returns the worst trouble of a node. */
     public static Trouble of(NodeSnapshot node, Optional<NodeLoss> loss) {
         if (loss.isPresent()) {
+            if (loss.get().isNotResponding()) {
+                return NOT_RESPONDING;
+            }
             return loss.get().back() ? LOSSES : DEAD;
         }
         if (Freshness.of(node.ageMillis()) == Freshness.SILENT) {

@@ -17,6 +17,7 @@ import org.fulcrum.views.kit.SwitchOffLabel;
 
 /** Name and state of a node, with the buttons that drain, cordon and open the node. */
 final class NodeHeader extends VBox {
+    private static final PseudoClass NOT_RESPONDING = PseudoClass.getPseudoClass("not-responding");
     private static final PseudoClass LOSS = PseudoClass.getPseudoClass("loss");
 
     private final Label title = Controls.label("node-title");
@@ -65,10 +66,17 @@ final class NodeHeader extends VBox {
         boolean safe = SwitchOff.isSafe(status.cluster(), node);
         title.setText(node);
         badge.show(availability, safe);
-        dead.setVisible(status.isDead());
+        dead.setVisible(status.isDown());
+        dead.setText(status.cluster().downWord(node));
+        dead.pseudoClassStateChanged(NOT_RESPONDING, status.cluster().isNotResponding(node));
         facts.setText(status.facts());
         state.setText(status.state(zone));
-        state.pseudoClassStateChanged(LOSS, status.cluster().loss(node).isPresent());
+        state.pseudoClassStateChanged(
+                LOSS,
+                status.cluster()
+                        .loss(node)
+                        .filter(loss -> !loss.silent() || !loss.programs().isEmpty())
+                        .isPresent());
         switchOff.show(SwitchOff.text(status.cluster(), node), safe);
         drain.setText(availability.isDrainOrdered() ? "Show the drain…" : "Drain…");
         open.setText(availability.state() == NodeAvailability.State.DRAINING ? "Stop draining" : "Take programs again");

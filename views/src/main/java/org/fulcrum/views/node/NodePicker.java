@@ -39,13 +39,13 @@ final class NodePicker extends VBox {
     }
 
     private static RowMark mark(NodeStatus node) {
-        if (node.isDead()) {
+        if (node.isDown() && !node.cluster().isNotResponding(node.name())) {
             return RowMark.LOST;
         }
         return node.word().isEmpty() ? RowMark.NONE : RowMark.WARNING;
     }
 
-    /** Returns the names of the dead nodes, then the names of the other nodes. */
+    /** Returns the names of the nodes that are down, then the names of the other nodes. */
     static List<String> names(SnapshotIndex cluster) {
         List<String> names = new ArrayList<>();
         cluster.snapshot().losses().stream()
@@ -53,7 +53,7 @@ final class NodePicker extends VBox {
                 .map(NodeLoss::node)
                 .sorted(NameOrder.INSTANCE)
                 .forEach(names::add);
-        cluster.nodes().stream().filter(node -> !cluster.isDead(node.name())).forEach(node -> names.add(node.name()));
+        cluster.nodes().stream().filter(node -> !cluster.isDown(node.name())).forEach(node -> names.add(node.name()));
         return names;
     }
 

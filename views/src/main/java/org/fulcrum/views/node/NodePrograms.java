@@ -89,7 +89,7 @@ final class NodePrograms extends VBox {
     /** Returns the current entry of a program that the node no longer lists. A guest may have moved on. */
     private static ProgramEntry successor(NodeStatus latest, ProgramEntry gone) {
         if (latest.cluster().lostPrograms().containsKey(gone.key())) {
-            return new ProgramEntry(gone.key(), gone.node(), gone.user(), gone.command(), null, true);
+            return new ProgramEntry(gone.key(), gone.node(), gone.user(), gone.command(), null, true, false);
         }
         return latest.cluster()
                 .snapshot()

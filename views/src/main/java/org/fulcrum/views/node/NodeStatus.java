@@ -21,13 +21,13 @@ import org.fulcrum.views.kit.SnapshotIndex;
  * @param name name of the node, which may be dead or absent
  */
 record NodeStatus(SnapshotIndex cluster, String name) {
-    boolean isDead() {
-        return cluster.isDead(name);
+    boolean isDown() {
+        return cluster.isDown(name);
     }
 
     /** Returns the latest report; empty if the node is dead or absent. */
     Optional<NodeSnapshot> report() {
-        return cluster.node(name).filter(node -> !isDead());
+        return cluster.node(name).filter(node -> !isDown());
     }
 
     NodeAvailability availability() {
@@ -41,8 +41,8 @@ record NodeStatus(SnapshotIndex cluster, String name) {
 
     /** Returns the state in one word; empty for an open node with fresh reports. */
     String word() {
-        if (isDead()) {
-            return "dead";
+        if (isDown()) {
+            return cluster.downWord(name);
         }
         return report().map(node -> {
                     if (Freshness.of(node.ageMillis()) == Freshness.SILENT) {
@@ -68,10 +68,10 @@ record NodeStatus(SnapshotIndex cluster, String name) {
                 .orElse("");
     }
 
-    /** Returns sentences about the node's death, its drain, and the age of its report. */
+    /** Returns sentences about the node's outage, its drain, and the age of its report. */
     String state(ZoneId zone) {
         List<String> sentences = new ArrayList<>();
-        cluster.loss(name).ifPresent(loss -> sentences.add(death(loss, zone)));
+        cluster.loss(name).ifPresent(loss -> sentences.add(outage(loss, zone)));
         report().ifPresent(node -> {
             if (Freshness.of(node.ageMillis()) != Freshness.FRESH) {
                 sentences.add("Its last report is " + Formats.age(node.ageMillis()) + " old.");
@@ -91,12 +91,20 @@ record NodeStatus(SnapshotIndex cluster, String name) {
         return sentences.isEmpty() ? name + " is not in the cluster now." : String.join(" ", sentences);
     }
 
-    private static String death(NodeLoss loss, ZoneId zone) {
+    private static String outage(NodeLoss loss, ZoneId zone) {
+        String unreachable = loss.unreachable().isEmpty()
+                ? ""
+                : " " + Formats.quantity(loss.unreachable().size(), "program is", "programs are")
+                        + " unreachable, and may still run.";
+        String time = Formats.time(loss.since(), zone);
+        if (loss.isNotResponding() && loss.programs().isEmpty()) {
+            return "Not responding since " + time + "." + unreachable;
+        }
+        String start = !loss.silent() ? "Died at " : loss.back() ? "Was cut off at " : "Not responding since ";
         String lost = loss.programs().isEmpty()
                 ? "No program was"
                 : Formats.quantity(loss.programs().size(), "program was", "programs were");
-        return "Died at " + Formats.time(loss.since(), zone) + (loss.back() ? " and is back. " : ". ") + lost
-                + " lost with it.";
+        return start + time + (loss.back() ? " and is back. " : ". ") + lost + " lost with it." + unreachable;
     }
 
     /** Returns the lost programs, then the programs that run here, then the programs that run elsewhere. */
@@ -109,8 +117,12 @@ record NodeStatus(SnapshotIndex cluster, String name) {
                         .map(cluster::isLost)
                         .orElse(true))
                 .forEach(lost -> programs.add(ProgramEntry.of(lost, name)));
-        cluster.programsOn(name).forEach(program -> programs.add(ProgramEntry.of(program)));
-        cluster.programsAwayFrom(name).forEach(program -> programs.add(ProgramEntry.of(program)));
+        cluster.loss(name).stream()
+                .flatMap(loss -> loss.unreachable().stream())
+                .filter(program -> cluster.snapshot().process(program.key()).isEmpty())
+                .forEach(program -> programs.add(ProgramEntry.unreachable(program, name)));
+        cluster.programsOn(name).forEach(program -> programs.add(ProgramEntry.of(program, cluster)));
+        cluster.programsAwayFrom(name).forEach(program -> programs.add(ProgramEntry.of(program, cluster)));
         return programs;
     }
 
@@ -127,8 +139,14 @@ record NodeStatus(SnapshotIndex cluster, String name) {
 
     /** Returns the numbers of programs, such as {@code 3 programs here (1 guest), 2 elsewhere}. */
     String programSummary() {
-        if (isDead()) {
-            return Formats.quantity(programs().size(), "lost program");
+        if (isDown()) {
+            long lost = programs().stream().filter(ProgramEntry::lost).count();
+            long unreachable = programs().size() - lost;
+            if (unreachable == 0) {
+                return Formats.quantity(lost, "lost program");
+            }
+            return Formats.quantity(unreachable, "unreachable program")
+                    + (lost == 0 ? "" : ", " + Formats.count(lost) + " lost");
         }
         long guests = cluster.programsOn(name).stream()
                 .filter(program -> !program.key().home().equals(name))

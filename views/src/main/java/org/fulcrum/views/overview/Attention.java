@@ -40,6 +40,7 @@ final class Attention {
     enum Kind {
         LOST,
         DEAD,
+        SILENT,
         MEMORY,
         DRAIN,
         SITE,
@@ -82,7 +83,10 @@ final class Attention {
                 .forEach((key, node) -> lostWith.computeIfAbsent(node, name -> new ArrayList<>())
                         .add(key));
         lostWith.forEach((node, keys) -> all.add(() -> lost(cluster, node, keys)));
-        cluster.snapshot().losses().stream().filter(loss -> !loss.back()).forEach(loss -> all.add(() -> dead(loss)));
+        cluster.snapshot().losses().stream()
+                .filter(loss -> !loss.back())
+                .sorted(Comparator.comparing(NodeLoss::silent))
+                .forEach(loss -> all.add(() -> down(loss)));
         nodes.stream()
                 .filter(node -> Trouble.of(node, Optional.empty()) == Trouble.SILENT)
                 .forEach(node -> all.add(() -> silent(node)));
@@ -125,15 +129,23 @@ final class Attention {
                 .orElse(key.toString());
     }
 
-    private Row dead(NodeLoss loss) {
-        String text = loss.node() + " is dead; last news " + Formats.time(loss.since(), zone);
+    private Row down(NodeLoss loss) {
+        String text = loss.node() + " is " + loss.word() + "; last news " + Formats.time(loss.since(), zone)
+                + (loss.unreachable().isEmpty()
+                        ? ""
+                        : ". " + Formats.quantity(loss.unreachable().size(), "program is", "programs are")
+                                + " unreachable, and may still run");
+        if (loss.silent()) {
+            return new Row(
+                    Kind.SILENT, loss.node(), text, new Notice.Action("Show", () -> commands.showNode(loss.node())));
+        }
         return new Row(Kind.DEAD, loss.node(), text, new Notice.Action("Dismiss", () -> commands.dismiss(loss.node())));
     }
 
     /** A node whose runtime hangs stays in the group for a while, and so does not count as dead. */
     private Row silent(NodeSnapshot node) {
         String text = node.name() + " has been silent for " + Formats.age(node.ageMillis());
-        return new Row(Kind.DEAD, node.name(), text, new Notice.Action("Show", () -> commands.showNode(node.name())));
+        return new Row(Kind.SILENT, node.name(), text, new Notice.Action("Show", () -> commands.showNode(node.name())));
     }
 
     private Row memory(SnapshotIndex cluster, NodeSnapshot node) {

@@ -110,7 +110,7 @@ final class AttentionList extends VBox {
                 case DEAD -> Feather.SERVER;
                 case MEMORY -> Feather.ALERT_TRIANGLE;
                 case DRAIN -> Feather.LOG_OUT;
-                case SITE -> Feather.WIFI_OFF;
+                case SILENT, SITE -> Feather.WIFI_OFF;
                 case RECOMMENDATION -> Feather.COMPASS;
             };
         }

@@ -7,6 +7,7 @@ import java.util.function.ToDoubleFunction;
 import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.Freshness;
@@ -38,8 +39,12 @@ final class Figures {
     static List<Figure> of(SnapshotIndex cluster, List<ClusterSample> lastHour) {
         List<NodeSnapshot> nodes = cluster.presentNodes();
         long dead = cluster.snapshot().losses().stream()
-                .filter(loss -> !loss.back())
+                .filter(loss -> !loss.back() && !loss.silent())
                 .count();
+        long notResponding = cluster.snapshot().losses().stream()
+                .filter(NodeLoss::isNotResponding)
+                .count();
+        int unreachable = cluster.unreachablePrograms().size();
         long silent = nodes.stream()
                 .filter(node -> Freshness.of(node.ageMillis()) == Freshness.SILENT)
                 .count();
@@ -59,8 +64,10 @@ final class Figures {
                         "nodes",
                         "Nodes present",
                         Formats.count(nodes.size() - silent),
-                        "of " + Formats.count(nodes.size() + dead) + (dead == 0 ? "" : ", " + dead + " dead"),
-                        dead + silent > 0,
+                        "of " + Formats.count(nodes.size() + dead + notResponding)
+                                + (dead == 0 ? "" : ", " + dead + " dead")
+                                + (notResponding == 0 ? "" : ", " + notResponding + " not responding"),
+                        dead + notResponding + silent > 0,
                         ClusterSample::nodes),
                 new Figure(
                         "processors",
@@ -80,9 +87,10 @@ final class Figures {
                         "programs",
                         "Programs",
                         Formats.count(cluster.runningCount()),
-                        (lost == 0 ? "" : Formats.count(lost) + " lost, ") + Formats.count(cluster.awayCount())
-                                + " away",
-                        lost > 0,
+                        (lost == 0 ? "" : Formats.count(lost) + " lost, ")
+                                + (unreachable == 0 ? "" : Formats.count(unreachable) + " unreachable, ")
+                                + Formats.count(cluster.awayCount()) + " away",
+                        lost + unreachable > 0,
                         ClusterSample::programs),
                 new Figure(
                         "moves",

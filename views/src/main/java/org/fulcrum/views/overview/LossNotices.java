@@ -3,13 +3,17 @@ package org.fulcrum.views.overview;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.views.kit.Formats;
 import org.fulcrum.views.kit.Notice;
 import org.fulcrum.views.kit.SnapshotIndex;
 
-/** Announces each death of a node once, on whichever screen the user is. Does not use JavaFX. */
+/**
+ * Announces once that a node does not respond, and once that it has died, on whichever screen the user is. Does not use
+ * JavaFX.
+ */
 public final class LossNotices {
     private static final int NAMED_NODES = 3;
 
@@ -24,37 +28,57 @@ public final class LossNotices {
         this.showNode = showNode;
     }
 
-    /** Announces the deaths that are new in a snapshot. Those of the first snapshot are on the overview already. */
+    /** Announces the outages that are new in a snapshot. Those of the first snapshot are on the overview already. */
     public void apply(SnapshotIndex cluster) {
         List<NodeLoss> losses = cluster.snapshot().losses();
         List<NodeLoss> fresh = losses.stream()
-                .filter(loss -> !announced.contains(key(loss)) && !(loss.back() && announced.contains(loss.node())))
+                .filter(loss -> !announced.contains(key(loss))
+                        && !(loss.back() && (loss.silent() || announced.contains(loss.node()))))
                 .toList();
         announced = losses.stream().map(LossNotices::key).collect(Collectors.toSet());
-        if (!first && !fresh.isEmpty()) {
-            String node = fresh.getFirst().node();
-            notices.show(
-                    Notice.of(Notice.Tone.DANGER, text(fresh)).withAction("Show " + node, () -> showNode.accept(node)));
+        if (!first) {
+            announce(
+                    Notice.Tone.WARNING, fresh.stream().filter(NodeLoss::silent).toList());
+            announce(
+                    Notice.Tone.DANGER,
+                    fresh.stream().filter(loss -> !loss.silent()).toList());
         }
         first = false;
     }
 
-    /** A node that was back and dies again has a new key. */
+    private void announce(Notice.Tone tone, List<NodeLoss> losses) {
+        if (!losses.isEmpty()) {
+            String node = losses.getFirst().node();
+            notices.show(Notice.of(tone, text(losses)).withAction("Show " + node, () -> showNode.accept(node)));
+        }
+    }
+
+    /** A node has a new key when it counts as dead, and when it was back and fails again. */
     private static String key(NodeLoss loss) {
-        return loss.back() ? loss.node() + " back" : loss.node();
+        return loss.node() + (loss.silent() ? " silent" : "") + (loss.back() ? " back" : "");
     }
 
     private static String text(List<NodeLoss> losses) {
         String nodes = losses.size() > NAMED_NODES
                 ? losses.size() + " nodes"
                 : losses.stream().map(NodeLoss::node).collect(Collectors.joining(", "));
-        long lost = losses.stream()
-                .flatMap(loss -> loss.programs().stream())
+        long lost = count(losses, NodeLoss::programs);
+        long unreachable = count(losses, NodeLoss::unreachable);
+        String one = losses.getFirst().silent() ? " is not responding." : " has died.";
+        String several = losses.getFirst().silent() ? " are not responding." : " have died.";
+        return nodes
+                + (losses.size() == 1 ? one : several)
+                + (lost == 0 ? "" : " " + Formats.quantity(lost, "program is", "programs are") + " lost.")
+                + (unreachable == 0
+                        ? ""
+                        : " " + Formats.quantity(unreachable, "program is", "programs are") + " unreachable.");
+    }
+
+    private static long count(List<NodeLoss> losses, Function<NodeLoss, List<NodeLoss.Program>> programs) {
+        return losses.stream()
+                .flatMap(loss -> programs.apply(loss).stream())
                 .map(NodeLoss.Program::key)
                 .distinct()
                 .count();
-        return nodes
-                + (losses.size() == 1 ? " has died." : " have died.")
-                + (lost == 0 ? "" : " " + Formats.quantity(lost, "program is", "programs are") + " lost.");
     }
 }

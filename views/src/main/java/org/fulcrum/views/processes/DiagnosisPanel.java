@@ -93,6 +93,11 @@ final class DiagnosisPanel extends ScrollPane {
         name.setVisible(true);
         name.setText(entry.name());
         ProcessSnapshot program = entry.running();
+        if (entry.unreachable()) {
+            showOnly("This program is unreachable, because " + entry.node()
+                    + " gives no answer. It may still run; do not start it again yet.");
+            return;
+        }
         if (program == null) {
             showOnly(
                     entry.lost()

@@ -15,16 +15,17 @@ import org.fulcrum.views.kit.SnapshotIndex;
  * @param rows the programs to show
  * @param total number of programs without the filter
  * @param lost number of lost programs without the filter
- * @param omitted number of programs that the reports of their nodes had no room for
+ * @param unreachable number of unreachable programs without the filter
+ * @param omitted number of programs that their nodes have not listed yet
  */
-record ProgramListing(IndexedRows<ProgramEntry> rows, int total, int lost, int omitted) {
+record ProgramListing(IndexedRows<ProgramEntry> rows, int total, int lost, int unreachable, int omitted) {
     /** The order of the table until the user chooses a column. */
     static final Comparator<ProgramEntry> BY_HOME = Comparator.comparing(
                     (ProgramEntry program) -> program.key().home(), NameOrder.INSTANCE)
             .thenComparingInt(program -> program.key().pid());
 
     /** The listing before the first snapshot. */
-    static final ProgramListing EMPTY = new ProgramListing(new IndexedRows<>(List.of(), ProgramEntry::key), 0, 0, 0);
+    static final ProgramListing EMPTY = new ProgramListing(new IndexedRows<>(List.of(), ProgramEntry::key), 0, 0, 0, 0);
 
     /**
      * Lists the programs of a snapshot, lost programs first. Programs that are equal in {@code order} keep the order
@@ -44,16 +45,18 @@ record ProgramListing(IndexedRows<ProgramEntry> rows, int total, int lost, int o
                 .toList();
         List<ProgramEntry> rows = previous.inSamePlaces(candidates, ProgramEntry::ended);
         if (!held) {
-            rows.removeIf(program -> program.running() == null && !program.lost());
+            rows.removeIf(program -> program.running() == null && !program.lost() && !program.unreachable());
             rows.sort(Comparator.comparing((ProgramEntry program) -> !program.lost())
+                    .thenComparing(program -> !program.unreachable())
                     .thenComparing(order));
         }
         return new ProgramListing(
                 new IndexedRows<>(rows, ProgramEntry::key),
                 all.size(),
                 (int) all.stream().filter(ProgramEntry::lost).count(),
+                (int) all.stream().filter(ProgramEntry::unreachable).count(),
                 cluster.nodes().stream()
-                        .filter(node -> !cluster.isDead(node.name()))
+                        .filter(node -> !cluster.isDown(node.name()))
                         .mapToInt(node -> node.omittedProcesses())
                         .sum());
     }
@@ -64,6 +67,7 @@ record ProgramListing(IndexedRows<ProgramEntry> rows, int total, int lost, int o
         return (shown < total ? Formats.count(shown) + " of " : "")
                 + Formats.quantity(total, "program")
                 + (lost > 0 ? ", " + Formats.count(lost) + " lost" : "")
+                + (unreachable > 0 ? ", " + Formats.count(unreachable) + " unreachable" : "")
                 + (omitted > 0 ? ", " + Formats.count(omitted) + " more not listed by their nodes" : "");
     }
 }

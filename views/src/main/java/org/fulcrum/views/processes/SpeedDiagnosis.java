@@ -139,7 +139,7 @@ record SpeedDiagnosis(
                         || (isHome(program, node) && !node.availability().isDrainOrdered()))
                 && node.memoryAvailableBytes() > program.residentBytes()
                 && Freshness.of(node.ageMillis()) == Freshness.FRESH
-                && !cluster.isDead(node.name())
+                && !cluster.isDown(node.name())
                 && LocalSite.contains(cluster, node);
     }
 

@@ -62,8 +62,8 @@ final class Search {
                 .map(name -> new Match.OfNode(
                         name,
                         "node, "
-                                + (cluster.isDead(name)
-                                        ? "dead"
+                                + (cluster.isDown(name)
+                                        ? cluster.downWord(name)
                                         : Formats.quantity(
                                                 cluster.programsOn(name).size(), "program"))));
     }
@@ -88,6 +88,10 @@ final class Search {
                                 .formatted(
                                         program.key(),
                                         program.user().isEmpty() ? "" : " of " + PlainText.of(program.user()),
-                                        cluster.isLost(program) ? "lost" : "on " + program.node())));
+                                        cluster.isLost(program)
+                                                ? "lost"
+                                                : cluster.unreachablePrograms().containsKey(program.key())
+                                                        ? "unreachable"
+                                                        : "on " + program.node())));
     }
 }

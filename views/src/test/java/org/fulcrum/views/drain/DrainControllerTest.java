@@ -56,7 +56,7 @@ class DrainControllerTest {
         controller.apply(new ClusterBuilder().losses(Samples.death("n2")).index());
         controller.drain("n2");
         controller.confirm("repair");
-        assertEquals("n2 is dead, so it cannot be drained or cordoned.", DrainText.headline(model, "n2"));
+        assertEquals("n2 gives no answer, so it cannot be drained or cordoned.", DrainText.headline(model, "n2"));
         assertTrue(operator.planRequests.isEmpty() && operator.nodeRequests.isEmpty());
     }
 

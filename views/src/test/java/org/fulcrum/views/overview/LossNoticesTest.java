@@ -27,6 +27,18 @@ class LossNoticesTest {
     }
 
     @Test
+    void silentNodeIsAnnouncedAsNotRespondingAndLaterAsDead() {
+        NodeLoss death = Samples.death("n2", Samples.process("n2", 9, "n2"));
+        NodeLoss silent = new NodeLoss("n2", "a", death.since(), false, List.of(), true, death.programs());
+
+        show();
+        List.of(silent, silent, death).forEach(this::show);
+
+        assertEquals(
+                List.of("n2 is not responding. 1 program is unreachable.", "n2 has died. 1 program is lost."), texts);
+    }
+
+    @Test
     void theDeathOfARackIsOneNotice() {
         show();
         show(IntStream.range(0, 40)

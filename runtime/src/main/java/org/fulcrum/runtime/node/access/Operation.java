@@ -46,6 +46,8 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                 on(Action.SITE, node, q.order().name().toLowerCase(Locale.ROOT) + " " + q.site());
             case ControlMessage.ForbidQuestion q ->
                 on(Action.KEY, node, (q.forbidden() ? "forbid " : "allow ") + q.name());
+            case ControlMessage.ForbidPlanQuestion q -> on(Action.KEY_PLAN, node, q.name());
+            case ControlMessage.ListsQuestion q -> on(Action.VIEW, node, "programs");
             case ControlMessage.KeysQuestion q -> on(Action.VIEW, node, "keys");
             case ControlMessage.CommandsQuestion q -> on(Action.VIEW, node, "command lines");
             case ControlMessage.ArchiveQuestion q -> on(Action.VIEW, node, "archive");

@@ -11,12 +11,13 @@ import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices the deaths of nodes. A node is dead if it has sent no farewell, is missing in the group's view, and has been
- * silent for 8 s. A node that has a new incarnation without a farewell has died, too. Does no I/O. Not thread-safe.
+ * Notices nodes that may have died: they have sent no farewell, are missing in the group's view, and have been silent
+ * for 8 s. Also notices a new incarnation without a farewell. {@link LossVerdict} decides whether a node is dead. Does
+ * no I/O. Not thread-safe.
  */
 final class DeathWatch {
 
-    /** Min silence of a dead node, milliseconds. */
+    /** Min silence of a node that does not respond, milliseconds. */
     static final long SILENCE_MILLIS = 8_000;
 
     /** In a larger site, a farewell reaches most nodes only by gossip. It gets this time, in milliseconds. */
@@ -32,7 +33,7 @@ final class DeathWatch {
     private record LastNews(NodeReport report, long sentAtMillis, long presentAtMillis) {}
 
     /**
-     * The death of a node.
+     * The possible death of a node.
      *
      * @param last the node's last report
      * @param silentMillis age of this report

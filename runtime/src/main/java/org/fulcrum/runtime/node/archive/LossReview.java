@@ -18,10 +18,11 @@ import org.fulcrum.runtime.cluster.GuestReport;
 import org.fulcrum.runtime.cluster.HomeReport;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.platform.OutageTimeouts;
 
 /**
- * Finds the programs that were lost with a node, and corrects losses by the reports of home nodes. Only the home node
- * knows for certain whether a program is lost. Does no I/O. Not thread-safe.
+ * Finds the programs that depend on a silent or dead node, and corrects losses by the reports of home nodes. Only the
+ * home node knows for certain whether a program is lost. Does no I/O. Not thread-safe.
  */
 final class LossReview {
 
@@ -42,12 +43,18 @@ final class LossReview {
 
     private final BiPredicate<String, Long> hasLeft;
     private final Consumer<StoredEvent> events;
+    private final LossVerdict verdict;
     private Map<ProcessKey, ReportedLoss> reportedLosses = Map.of();
     private Map<String, NodeReport> present = Map.of();
     private Map<String, Loss> losses = new HashMap<>();
     private long nowMillis;
 
-    LossReview(BiPredicate<String, Long> hasLeft, Consumer<StoredEvent> events) {
+    LossReview(
+            BiPredicate<String, Long> hasLeft,
+            BiPredicate<String, Long> isRefused,
+            OutageTimeouts timeouts,
+            Consumer<StoredEvent> events) {
+        this.verdict = new LossVerdict(isRefused, timeouts, events);
         this.hasLeft = hasLeft;
         this.events = events;
     }
@@ -59,7 +66,13 @@ final class LossReview {
         present = site.presentNodes().collect(Collectors.toMap(MemberTable.Row::name, MemberTable.Row::report));
         collectReportedLosses();
         deaths.forEach(death -> losses.put(death.last().name(), newLoss(death, site)));
-        List.copyOf(losses.values()).forEach(loss -> losses.put(loss.node(), revised(loss)));
+        for (Loss before : List.copyOf(losses.values())) {
+            Loss loss = revised(before);
+            boolean isNew = !before.equals(known.get(loss.node()));
+            losses.put(
+                    loss.node(),
+                    loss.dismissed() ? loss : verdict.apply(loss, isNew, before.back(), present, nowMillis));
+        }
         return losses.values().stream()
                 .filter(loss -> !loss.equals(known.get(loss.node())))
                 .toList();
@@ -103,50 +116,33 @@ final class LossReview {
                 .filter(key -> !localNodes.contains(key.home()))
                 .forEach(key ->
                         programs.put(key, new StoredProgram(key.home(), key.pid(), StoredProgram.FOREIGN_UID, "", "")));
-        losses.values().stream().flatMap(Loss::programs).forEach(program -> programs.remove(program.key()));
-
+        losses.values().stream()
+                .flatMap(loss -> loss.node().equals(last.name()) ? loss.lostPrograms() : loss.programs())
+                .forEach(program -> programs.remove(program.key()));
         List<StoredProgram> earlier = Optional.ofNullable(losses.get(last.name())).stream()
-                .flatMap(Loss::programs)
+                .flatMap(Loss::lostPrograms)
                 .toList();
-        Loss loss = new Loss(
+        long sinceMillis = nowMillis - death.silentMillis();
+        Set<ProcessKey> atHome = last.homes().stream()
+                .filter(home -> home.node().equals(last.name()))
+                .map(home -> new ProcessKey(last.name(), home.pid()))
+                .collect(Collectors.toSet());
+        Map<String, Long> endMillis = new HashMap<>();
+        programs.keySet()
+                .forEach(key -> endMillis.put(key.toString(), verdict.endMillis(sinceMillis, atHome.contains(key))));
+        return new Loss(
                 last.name(),
                 last.site(),
                 last.incarnation(),
                 last.sequence(),
                 1,
-                nowMillis - death.silentMillis(),
+                sinceMillis,
                 false,
                 false,
                 List.copyOf(programs.values()),
-                earlier);
-        String detail = death.restarted()
-                ? last.name() + " was started again without a clean stop"
-                : last.name() + " has died or is cut off: no news for " + death.silentMillis() / 1000 + " s";
-        events.accept(StoredEvent.of(
-                "death/" + idOf(loss),
-                loss.sinceMillis(),
-                ClusterEvent.Kind.DEATH,
-                loss.node(),
-                ClusterEvent.Result.LOST,
-                detail));
-        loss.presumed().forEach(program -> events.accept(lossEvent(loss, program)));
-        return loss;
-    }
-
-    private static String idOf(Loss loss) {
-        return loss.node() + "/" + loss.incarnation() + "/" + loss.sequence();
-    }
-
-    private static StoredEvent lossEvent(Loss loss, StoredProgram program) {
-        String role = program.home().equals(loss.node()) ? "home node " : "host ";
-        return StoredEvent.of(
-                        "loss/" + idOf(loss) + "/" + program.key(),
-                        loss.sinceMillis(),
-                        ClusterEvent.Kind.LOSS,
-                        loss.node(),
-                        ClusterEvent.Result.LOST,
-                        "lost with its " + role + loss.node())
-                .about(program, "");
+                earlier,
+                true,
+                endMillis);
     }
 
     private Loss revised(Loss loss) {
@@ -155,7 +151,7 @@ final class LossReview {
                 latest != null && (latest.incarnation() > loss.incarnation() || latest.sequence() > loss.sequence());
         if (!loss.back() && runs && latest != null && latest.incarnation() == loss.incarnation()) {
             events.accept(StoredEvent.of(
-                    "back/" + idOf(loss),
+                    "back/" + loss.id(),
                     nowMillis,
                     ClusterEvent.Kind.NODE,
                     loss.node(),
@@ -166,16 +162,7 @@ final class LossReview {
             return loss.revised(loss.back() || runs, List.of(), List.of());
         }
         if (!loss.back() && !runs && loss.confirmed().isEmpty() && hasLeft.test(loss.node(), loss.incarnation())) {
-            events.accept(StoredEvent.of(
-                            "death/" + idOf(loss),
-                            nowMillis,
-                            ClusterEvent.Kind.DEATH,
-                            loss.node(),
-                            ClusterEvent.Result.LOST,
-                            "")
-                    .asWithdrawal());
-            loss.presumed()
-                    .forEach(program -> events.accept(lossEvent(loss, program).asWithdrawal()));
+            verdict.withdraw(loss);
             return loss.asDismissed();
         }
         List<StoredProgram> presumed = new ArrayList<>();
@@ -187,7 +174,7 @@ final class LossReview {
                 continue;
             }
             // The home node records its own event for a program that is really lost.
-            events.accept(lossEvent(loss, program).asWithdrawal());
+            verdict.withdraw(loss, program);
             if (fate == Fate.LOST) {
                 confirmed.add(program);
             }

@@ -23,6 +23,7 @@ import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.report.UserNames;
+import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +65,9 @@ public final class NodeArchive implements AutoCloseable {
 
     // Only the archive's thread uses the following fields.
     private final List<StoredEvent> unsent = new ArrayList<>();
+    private final SiteWait eventWait = new SiteWait();
+    private final SiteWait sampleWait = new SiteWait();
+    private final PortWatch portWatch = new PortWatch();
     private boolean stopped;
     private long ticks;
     private long sampledAtMillis;
@@ -71,7 +75,7 @@ public final class NodeArchive implements AutoCloseable {
     private int failedMoves;
 
     /** Opens the archive in the state directory of a node. */
-    public NodeArchive(Membership membership, Path stateDirectory, long incarnation) {
+    public NodeArchive(Membership membership, Path stateDirectory, long incarnation, OutageTimeouts timeouts) {
         this.membership = membership;
         events = new EventLog(stateDirectory);
         losses = new LossTable(stateDirectory);
@@ -79,7 +83,7 @@ public final class NodeArchive implements AutoCloseable {
         snapshots = new SnapshotLog(stateDirectory);
         ownEvents = new OwnEvents(membership.name(), incarnation, this::addOwn);
         deathWatch = new DeathWatch(membership.clusterState()::hasLeft, monotonicMillis());
-        lossReview = new LossReview(membership.clusterState()::hasLeft, this::addOwn);
+        lossReview = new LossReview(membership.clusterState()::hasLeft, portWatch::isRefused, timeouts, this::addOwn);
         submit(() -> ownEvents.nodeChanged("has started", incarnation));
     }
 
@@ -174,7 +178,7 @@ public final class NodeArchive implements AutoCloseable {
                 } else {
                     int before = unsent.size();
                     task.run();
-                    if (unsent.size() > before || stopped) {
+                    if (unsent.size() > before) {
                         sendEvents(SiteView.of(membership));
                     }
                 }
@@ -232,12 +236,13 @@ public final class NodeArchive implements AutoCloseable {
     }
 
     private void workAsArchivist(SiteView figures, long now) {
-        boolean knowsSite = knowsSite(figures);
+        boolean knowsSite = sampleWait.isOver(knowsSite(figures), monotonicMillis());
         if (knowsSite) {
             membership.requestForArchive(SampleLog.INTERVAL, figures.members().size() <= SiteView.SMALL_SITE);
         }
         List<MemberTable.Row<NodeReport>> rows = membership.rowsWithArguments();
         SiteView site = SiteView.of(membership, rows);
+        portWatch.update(site);
         Map<String, Loss> known = losses.all();
         publish(lossReview.update(site, deathWatch.update(site, known, monotonicMillis()), known, now));
         if (knowsSite && Math.abs(now - sampledAtMillis) >= SampleLog.INTERVAL.toMillis() && !deathWatch.isIsolated()) {
@@ -256,26 +261,20 @@ public final class NodeArchive implements AutoCloseable {
         }
     }
 
-    /** A node that has just started has news of only a few members, and would choose the wrong archivists. */
     private boolean knowsSite(SiteView site) {
         return site.inView().size() >= 0.9 * membership.controlPlane().groupSize();
     }
 
-    /**
-     * Sends copies of this node's events to the archivists. The events wait while the archivists are uncertain. A node
-     * that stops cannot wait, so it uses the archivists that it knows.
-     */
+    /** Sends copies of this node's events to the archivists. The events wait while the archivists are uncertain. */
     private void sendEvents(SiteView site) {
-        if (!unsent.isEmpty() && (stopped || knowsArchivists(site))) {
+        if (site.archivists().size() <= 1) {
+            eventWait.restart(); // this node is alone, so nobody could store a copy
+        } else if (eventWait.isOver(site.hearsAnotherMember() && knowsSite(site), monotonicMillis())) {
             unsent.stream()
                     .gather(Gatherers.windowFixed(EVENTS_PER_MESSAGE))
                     .forEach(batch -> send(site.archivists(), batch, List.of()));
             unsent.clear();
         }
-    }
-
-    private boolean knowsArchivists(SiteView site) {
-        return site.archivists().size() > 1 && site.hearsAnotherMember() && knowsSite(site);
     }
 
     /** Sends some losses to one random node, which may have been away when they changed. */
@@ -320,6 +319,7 @@ public final class NodeArchive implements AutoCloseable {
     public void close() {
         submit(() -> {
             stopped = true;
+            eventWait.expire();
             ownEvents.nodeChanged("has stopped", System.currentTimeMillis());
             losses.save();
         });

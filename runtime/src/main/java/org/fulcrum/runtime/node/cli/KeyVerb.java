@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
             KeyPersonVerb.class,
             KeyRotateVerb.class,
             KeyForbidVerb.class,
-            KeyForbidVerb.Allow.class,
+            KeyAllowVerb.class,
             KeyStatusVerb.class,
             KeyFileVerb.Export.class
         },

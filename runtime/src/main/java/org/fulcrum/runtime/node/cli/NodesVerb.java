@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
         description = "Shows the nodes of the cluster with their latest reports; * marks this node.",
         footer = {
             "",
+            "STATE   open, cordoned, draining or drained; or not responding: the node is silent, and may still run",
             "SPEED   speed of one processor; 1 is the reference core",
             "LEVEL   highest x86-64 level that the processor supports completely; features that only other nodes have",
             "        are listed below the table",
@@ -38,6 +39,7 @@ final class NodesVerb extends Verb {
             print(nodes);
         } else {
             Tables.nodes(nodes).forEach(out()::println);
+            Tables.outages(answer.getAsJsonObject("snapshot")).forEach(out()::println);
             out().flush();
         }
         return ExitStatus.DONE;

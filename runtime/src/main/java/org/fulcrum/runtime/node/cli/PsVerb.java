@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
         description = "Shows the managed processes that were started here, have their home here, or run here.",
         footer = {
             "",
+            "RESIDENCY  UNREACHABLE means that the host or the home node does not respond; the program may still run",
             "CPU        processor time over the last second where the process runs, percent of one core",
             "RESIDENT   memory where the process runs",
             "FORWARDED  number of system calls that the home node has executed for the process",
@@ -74,6 +75,7 @@ final class PsVerb extends Verb {
             err().println("no managed processes %s; `fulcrum run -- PROGRAM` starts one"
                     .formatted(all ? "in the cluster" : "here"));
         }
+        Tables.outages(snapshot).forEach(err()::println);
         Tables.omittedProcesses(snapshot.getAsJsonArray("nodes")).forEach(err()::println);
         err().flush();
         return ExitStatus.DONE;

@@ -3,10 +3,13 @@ package org.fulcrum.runtime.node.cli;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.node.socket.ClusterReleases;
 
@@ -36,9 +39,7 @@ final class Tables {
             table.row(
                     text(n, "name") + (n.get("self").getAsBoolean() ? " *" : ""),
                     text(n, "role"),
-                    observer
-                            ? "-"
-                            : text(n.getAsJsonObject("standing"), "state").toLowerCase(Locale.ROOT),
+                    observer ? "-" : state(n),
                     observer ? "-" : Amount.decimal(doubleValue(n, "cpuCount")),
                     n.get("speed").isJsonNull() ? "-" : Amount.decimal(doubleValue(n, "speed")),
                     observer ? "-" : text(n.getAsJsonObject("cpu"), "level"),
@@ -56,6 +57,37 @@ final class Tables {
         nodes.forEach(n -> lacks(n.getAsJsonObject()).ifPresent(lines::add));
         new ClusterReleases(nodes).describeMix().ifPresent(lines::add);
         return lines;
+    }
+
+    private static String state(JsonObject node) {
+        return node.has("presence") && !text(node, "presence").equals("present")
+                ? text(node, "presence")
+                : text(node.getAsJsonObject("standing"), "state").toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns a line for each node that does not respond or is dead, also if the tables no longer show the node. */
+    static List<String> outages(JsonObject snapshot) {
+        return Stream.of("notResponding", "losses")
+                .filter(snapshot::has)
+                .flatMap(key -> snapshot.getAsJsonArray(key).asList().stream())
+                .map(JsonElement::getAsJsonObject)
+                .filter(loss -> !loss.get("back").getAsBoolean())
+                .map(Tables::outage)
+                .distinct()
+                .toList();
+    }
+
+    private static String outage(JsonObject loss) {
+        boolean died = !loss.has("died") || loss.get("died").getAsBoolean();
+        int unreachable =
+                loss.has("unreachable") ? loss.getAsJsonArray("unreachable").size() : 0;
+        return "%s is %s; last news %s; programs: %d unreachable (they may still run), %d lost"
+                .formatted(
+                        text(loss, "node"),
+                        died ? "dead" : "not responding",
+                        Instant.parse(text(loss, "since")).truncatedTo(ChronoUnit.SECONDS),
+                        unreachable,
+                        loss.getAsJsonArray("programs").size());
     }
 
     /** Returns a line that states why a node accepts no processes; empty for a node that accepts them. */
@@ -108,7 +140,7 @@ final class Tables {
                     text(p, "home"),
                     text(p, "pid"),
                     text(p, "node"),
-                    text(p, "residency"),
+                    p.has("unreachable") && p.get("unreachable").getAsBoolean() ? "UNREACHABLE" : text(p, "residency"),
                     terms(p),
                     text(p, "user"),
                     Amount.percent(doubleValue(p, "cpuPercent")),
@@ -195,12 +227,12 @@ final class Tables {
         return lines;
     }
 
-    /** Returns a line for each node whose report had no room for all of its processes. */
+    /** Returns a line for each node whose list of processes is incomplete. */
     static List<String> omittedProcesses(JsonArray nodes) {
         return nodes.asList().stream()
                 .map(JsonElement::getAsJsonObject)
                 .filter(node -> longValue(node, "leftOut") > 0)
-                .map(node -> "%s has %d more processes that are not shown, because its report has no room for them"
+                .map(node -> "%s has %d more processes that are not shown, because it has not sent its complete list"
                         .formatted(text(node, "name"), longValue(node, "leftOut")))
                 .toList();
     }

@@ -77,6 +77,7 @@ final class TopVerb extends Verb {
                         processes.size()));
         lines.add("");
         lines.addAll(Tables.nodes(nodes));
+        lines.addAll(Tables.outages(snapshot));
         lines.add("");
         lines.addAll(Tables.processes(processes, columns));
         lines.addAll(Tables.omittedProcesses(nodes));

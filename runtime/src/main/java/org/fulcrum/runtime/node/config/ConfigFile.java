@@ -8,6 +8,7 @@ import java.io.StringReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeature;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.api.ConnectionSettings;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.cluster.RelaySettings;
 import org.fulcrum.runtime.cluster.Seed;
@@ -32,6 +34,7 @@ import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.fulcrum.runtime.platform.TextFile;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
@@ -65,6 +68,8 @@ public final class ConfigFile {
             "site.port",
             "stop.guests",
             "stop.own",
+            "timeout.peer",
+            "timeout.reconnect",
             "record.directory",
             "metrics.port",
             "metrics.address",
@@ -80,6 +85,8 @@ public final class ConfigFile {
             "people.viewer",
             "audit.file");
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
+    private static final int MIN_TIMEOUT_SECONDS = 10;
+    private static final int MAX_TIMEOUT_SECONDS = 86_400;
     private static final String DECIMAL = "[0-9]{1,6}(\\.[0-9]{1,6})?";
     private static final Set<String> RESERVED_SITES = Set.of(Policy.ALL_SITES, "none");
     private static final Set<String> RESERVED_NAMES = Set.of("home", "best");
@@ -170,7 +177,20 @@ public final class ConfigFile {
                 path("record.directory"),
                 jobRules(),
                 security(),
-                metrics(address));
+                metrics(address),
+                new OutageTimeouts(
+                        seconds("timeout.peer", OutageTimeouts.DEFAULT.peer()),
+                        seconds("timeout.reconnect", OutageTimeouts.DEFAULT.reconnect())));
+    }
+
+    private Duration seconds(String key, Duration defaultValue) throws ConfigException {
+        String expected = "a number of seconds from " + MIN_TIMEOUT_SECONDS + " to " + MAX_TIMEOUT_SECONDS;
+        String text = matching(key, Long.toString(defaultValue.toSeconds()), "[0-9]{1,9}", expected);
+        int seconds = Integer.parseInt(text);
+        if (seconds < MIN_TIMEOUT_SECONDS || seconds > MAX_TIMEOUT_SECONDS) {
+            throw new ConfigException(file, key, text, expected);
+        }
+        return Duration.ofSeconds(seconds);
     }
 
     private Optional<InetSocketAddress> metrics(String bindAddress) throws ConfigException {
@@ -374,11 +394,8 @@ public final class ConfigFile {
         return text;
     }
 
-    /** Returns the value of a key. A {@code #} at the start of the value or after a space begins a comment. */
+    /** Returns the value of a key, without its comment. */
     private String value(String key, String defaultValue) {
-        return properties
-                .getProperty(key, defaultValue)
-                .replaceFirst("(?s)(^|\\s)#.*", "")
-                .strip();
+        return ConnectionSettings.withoutComment(properties.getProperty(key, defaultValue));
     }
 }

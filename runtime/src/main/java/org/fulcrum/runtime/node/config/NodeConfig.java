@@ -16,6 +16,7 @@ import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.SecuritySettings;
@@ -55,6 +56,7 @@ import org.fulcrum.runtime.security.SecuritySettings;
  * @param jobRules {@code run.home} and {@code run.accept}: jobs that start with another home node
  * @param security keys, roles and the audit log
  * @param metrics {@code metrics.address} and {@code metrics.port}: where Prometheus reads the metrics; default: nowhere
+ * @param timeouts {@code timeout.peer} and {@code timeout.reconnect}: when an outage ends programs
  */
 public record NodeConfig(
         String name,
@@ -78,14 +80,16 @@ public record NodeConfig(
         Optional<Path> recordDirectory,
         JobRules jobRules,
         SecuritySettings security,
-        Optional<InetSocketAddress> metrics) {
+        Optional<InetSocketAddress> metrics,
+        OutageTimeouts timeouts) {
     /**
      * Decides where processes continue when the node stops normally.
      *
      * @param guestsMoveToOtherNodes {@code stop.guests}: with {@code move}, guests go to other nodes that accept them,
      *     and the rest go home. With {@code home}, all guests go home.
      * @param ownStayAway {@code stop.own}: with {@code home}, own processes come home. With {@code stay}, they stay on
-     *     their hosts. There, they wait in their next call to the home node until the runtime is back, at most 5 min.
+     *     their hosts. There, they wait in their next call to the home node until the runtime is back, at most
+     *     {@code timeout.reconnect}.
      */
     public record StopRules(boolean guestsMoveToOtherNodes, boolean ownStayAway) {
         /** Guests go to other nodes, own processes come home. */

@@ -262,6 +262,21 @@ public final class ClusterState {
         }
     }
 
+    /** Returns the members whose complete lists are missing or older than the given ages; see {@link ReportCache}. */
+    List<String> membersWithIncompleteLists(long maxAgeMillis, long maxAgeAfterChangeMillis) {
+        synchronized (members) {
+            return reportCache.incomplete(maxAgeMillis, maxAgeAfterChangeMillis, nowMillis());
+        }
+    }
+
+    /** Takes a report with all processes that a member has sent on request. */
+    void receiveCompleteLists(NodeReport report) {
+        synchronized (members) {
+            reportCache.store(report, nowMillis());
+        }
+        changed = true;
+    }
+
     /** Returns the number of visible members. */
     int size() {
         synchronized (members) {

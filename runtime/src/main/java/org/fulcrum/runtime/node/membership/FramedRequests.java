@@ -19,20 +19,21 @@ public final class FramedRequests implements RequestStream {
 
     private final FrameStream stream;
 
-    private FramedRequests(FrameStream stream) {
+    private FramedRequests(FrameStream stream, int maxReceivedBytes) {
         this.stream = stream;
-        stream.limit(WireCodec.MAX_BYTES);
+        stream.limit(maxReceivedBytes);
     }
 
     /** Returns an opener that connects to other nodes with these credentials. */
     public static RequestStream.Opener opener(Credentials credentials) {
         StreamClient client = new StreamClient(credentials);
-        return to -> new FramedRequests(client.open(to.host(), to.port(), to.node(), Frames.PURPOSE_REQUESTS));
+        return to -> new FramedRequests(
+                client.open(to.host(), to.port(), to.node(), Frames.PURPOSE_REQUESTS), WireCodec.MAX_ANSWER_BYTES);
     }
 
     /** Passes the connections for requests from a stream port to a server. */
     public static void serve(StreamServer port, Consumer<RequestStream> server) {
-        port.serve(Frames.PURPOSE_REQUESTS, stream -> server.accept(new FramedRequests(stream)));
+        port.serve(Frames.PURPOSE_REQUESTS, stream -> server.accept(new FramedRequests(stream, WireCodec.MAX_BYTES)));
     }
 
     @Override

@@ -142,7 +142,7 @@ public final class Heartbeat implements AutoCloseable {
      * Returns the nodes that need this report: the home nodes of guests, and the hosts of own processes. Home nodes
      * cannot measure what their processes use here. Hosts do not know the owners of their guests.
      */
-    private static Set<String> recipients(NodeReport report) {
+    static Set<String> recipients(NodeReport report) {
         return Stream.concat(
                         report.guests().stream().map(guest -> guest.key().home()),
                         report.homes().stream().map(HomeReport::node))

@@ -34,6 +34,7 @@ public final class Membership implements AutoCloseable {
     private final ClusterState clusterState;
     private final ControlPlane controlPlane;
     private final CommandLines commandLines;
+    private final CompleteLists completeLists;
     private final PolicyKeeper policy;
     private final PartnerSites partnerSites;
     private final CompletableFuture<Heartbeat> heartbeat = new CompletableFuture<>();
@@ -65,6 +66,7 @@ public final class Membership implements AutoCloseable {
                 gossipListener(),
                 partnerSites::attached);
         this.commandLines = new CommandLines(controlPlane.requests()::commands);
+        this.completeLists = new CompleteLists(clusterState, controlPlane.requests()::completeReport);
         joined.complete(controlPlane);
     }
 
@@ -133,7 +135,11 @@ public final class Membership implements AutoCloseable {
      * @param reportListener receives the report of this member after each measurement and each urgent change
      */
     public void startHeartbeat(SelfReport self, Consumer<NodeReport> reportListener) {
-        Heartbeat started = new Heartbeat(self, clusterState, controlPlane, policy, partnerSites, reportListener);
+        Heartbeat started = new Heartbeat(self, clusterState, controlPlane, policy, partnerSites, report -> {
+            CompletableFuture<Void> unusedEnd =
+                    completeLists.update(CompleteLists.Need.BACKGROUND, Heartbeat.recipients(report)::contains);
+            reportListener.accept(report);
+        });
         heartbeat.complete(started);
         started.start();
     }
@@ -160,11 +166,12 @@ public final class Membership implements AutoCloseable {
         if (heartbeat.isDone()) {
             heartbeat.join().refreshOwnReport();
             heartbeat.join().fetchLists();
+            completeLists.update(CompleteLists.Need.COMMAND, node -> true).join();
         }
     }
 
     /**
-     * Returns a current snapshot with command lines. May wait 2.5 s for other nodes. {@code view} hides parts of
+     * Returns a current snapshot with command lines. May wait 4.5 s for other nodes. {@code view} hides parts of
      * reports.
      */
     public ClusterSnapshot snapshot(UnaryOperator<NodeReport> view) {
@@ -176,6 +183,7 @@ public final class Membership implements AutoCloseable {
     /** Calls a listener with every new snapshot. {@code view} hides parts of reports. */
     public Operator.Subscription subscribe(UnaryOperator<NodeReport> view, Consumer<ClusterSnapshot> listener) {
         return clusterState.subscribe(() -> {
+            CompletableFuture<Void> unusedLists = completeLists.update(CompleteLists.Need.CONSOLE, node -> true);
             CompletableFuture<Void> update = commandLines.update(otherNodesOfSite());
             if (!update.isDone()) {
                 CompletableFuture<Void> unusedNext = update.thenRun(clusterState::markChanged);
@@ -184,7 +192,8 @@ public final class Membership implements AutoCloseable {
         });
     }
 
-    private ClusterSnapshot knownSnapshot(UnaryOperator<NodeReport> view) {
+    /** Returns a snapshot of what is known now, without asking other nodes. */
+    public ClusterSnapshot knownSnapshot(UnaryOperator<NodeReport> view) {
         return clusterState.snapshot(report -> view.apply(commandLines.complete(report)));
     }
 
@@ -201,6 +210,8 @@ public final class Membership implements AutoCloseable {
                 .filter(controlPlane::isInView)
                 .limit(ListFetcher.batchSize(nodes.size()))
                 .toList());
+        CompletableFuture<Void> unusedLists =
+                completeLists.update(CompleteLists.Need.BACKGROUND, controlPlane::isInView);
         if (withArguments) {
             CompletableFuture<Void> unusedEnd = commandLines.update(nodes);
         }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.security.Credentials;
@@ -54,12 +55,20 @@ public final class MetricsServer implements AutoCloseable {
 
     /** Opens the endpoint of a node. An observer has no engine. */
     public static MetricsServer open(
-            InetSocketAddress address, ClusterState cluster, Credentials credentials, Optional<Engine> engine)
+            InetSocketAddress address,
+            ClusterState cluster,
+            Supplier<ClusterSnapshot> snapshots,
+            Credentials credentials,
+            Optional<Engine> engine)
             throws IOException {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new NodeMeters(cluster, credentials, registry).bind();
         engine.ifPresent(running -> new EngineMeters(running).bindTo(registry));
-        return new MetricsServer(address, registry::scrape);
+        OutageMeters outages = new OutageMeters(registry);
+        return new MetricsServer(address, () -> {
+            outages.update(snapshots.get());
+            return registry.scrape();
+        });
     }
 
     int port() {

@@ -26,6 +26,7 @@ import org.fulcrum.runtime.cluster.ControlMessage.VersionedPolicy;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.cluster.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.job.JobConnections;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.move.Engine;
@@ -76,13 +77,15 @@ public class ClusterOperator implements Operator {
      * @param placement finds the best node for programs that start
      * @param jobHosts finds the best nodes for the processes of a job
      * @param jobRules settings for jobs with another home node
+     * @param jobConnections the connections of jobs with other nodes
      */
     public record NodeParts(
             HomeNodeRequests homeRequests,
             Engine engine,
             Placement placement,
             JobHosts jobHosts,
-            Supplier<JobRules> jobRules) {}
+            Supplier<JobRules> jobRules,
+            JobConnections jobConnections) {}
 
     /** Creates the operator of a caller. {@code view} names the caller, and what the caller may see. */
     public ClusterOperator(Visibility view, MemberParts member) {

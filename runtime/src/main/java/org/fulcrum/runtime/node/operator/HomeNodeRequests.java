@@ -39,6 +39,7 @@ import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.scheduling.NodeViews;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
 
 /**
@@ -54,6 +55,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     private final NodeDrain nodeDrain;
     private final DrainPreview drainPreview;
     private final JobAdmission jobAdmission;
+    private final ForbiddenNodes forbiddenNodes;
     private final Runnable refreshOwnReport;
     private final ManualMoves manualMoves = new ManualMoves();
 
@@ -64,7 +66,9 @@ public final class HomeNodeRequests implements PeerRequestHandler {
             NodeDrain nodeDrain,
             DrainPreview drainPreview,
             JobAdmission jobAdmission,
+            ForbiddenNodes forbiddenNodes,
             Runnable refreshOwnReport) {
+        this.forbiddenNodes = forbiddenNodes;
         this.refreshOwnReport = refreshOwnReport;
         this.jobAdmission = jobAdmission;
         this.inputs = inputs;
@@ -156,8 +160,28 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     }
 
     @Override
-    public JobTicket admitJob(JobOwner owner) throws OperatorException {
-        return jobAdmission.admit(owner, nodeDrain.availability());
+    public JobTicket admitJob(JobOwner owner, Identity callerNode) throws OperatorException {
+        return jobAdmission.admit(owner, callerNode, nodeDrain.availability());
+    }
+
+    @Override
+    public List<ProcessKey> programsEndedWith(String node) {
+        return forbiddenNodes.programsEndedWith(node);
+    }
+
+    @Override
+    public NodeReport ownReport() throws OperatorException {
+        return clusterState.rows().stream()
+                .filter(row -> row.name().equals(inputs.self()))
+                .map(MemberTable.Row::report)
+                .findFirst()
+                .orElseThrow(() -> new OperatorException(
+                        "no-answer", "node " + inputs.self() + " is still starting; try again in a second"));
+    }
+
+    @Override
+    public boolean isAttached(String site) {
+        return inputs.partnerSites().attached(site);
     }
 
     @Override

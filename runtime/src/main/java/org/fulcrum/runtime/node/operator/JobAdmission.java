@@ -1,29 +1,30 @@
 package org.fulcrum.runtime.node.operator;
 
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.JobOwner;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.job.JobTicket;
+import org.fulcrum.runtime.security.Identity;
 
 /**
  * Decides whether a caller on another node may start a job on this node. Thread-safe.
  *
  * @param self name of this node
  * @param rules settings of this node
- * @param tickets opens the stream port for one job of an owner
+ * @param tickets opens the stream port for one job of an owner, whose caller is on the given node
  */
-public record JobAdmission(String self, Supplier<JobRules> rules, Function<JobOwner, JobTicket> tickets) {
+public record JobAdmission(String self, Supplier<JobRules> rules, BiFunction<JobOwner, Identity, JobTicket> tickets) {
     /** Returns a ticket, or throws the error {@code job-refused} with the reason. */
-    JobTicket admit(JobOwner owner, NodeAvailability availability) throws OperatorException {
+    JobTicket admit(JobOwner owner, Identity callerNode, NodeAvailability availability) throws OperatorException {
         Optional<String> refusal =
                 availability.isOpen() ? rules.get().refusal(owner.uid()) : Optional.of("is cordoned or drained");
         if (refusal.isPresent()) {
             throw new OperatorException("job-refused", self + " " + refusal.get());
         }
-        return tickets.apply(owner);
+        return tickets.apply(owner, callerNode);
     }
 }

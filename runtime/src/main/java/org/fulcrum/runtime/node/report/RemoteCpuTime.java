@@ -36,14 +36,15 @@ final class RemoteCpuTime {
     /** Updates the times from the latest reports. */
     void measure(String self, List<Engine.HomeProcess> homes) {
         boolean anyAway = homes.stream().anyMatch(home -> !home.node().equals(self));
-        List<MemberTable.Row<NodeReport>> rows = anyAway ? members.get() : List.of();
+        Map<String, Map<ProcessKey, Double>> secondsByHost = anyAway ? reportedSeconds(self) : Map.of();
         Map<ProcessKey, CpuTime> current = new HashMap<>();
         for (Engine.HomeProcess home : homes) {
             CpuTime last = previous.getOrDefault(home.key(), new CpuTime(home.epoch(), 0, 0));
             CpuTime updated = home.epoch() == last.epoch
                     ? last
                     : new CpuTime(home.epoch(), 0, last.earlierSeconds + last.currentSeconds);
-            double reportedSeconds = home.node().equals(self) ? 0 : reportedSeconds(home, rows);
+            double reportedSeconds =
+                    secondsByHost.getOrDefault(home.node(), Map.of()).getOrDefault(home.key(), 0.0);
             current.put(
                     home.key(),
                     new CpuTime(
@@ -52,14 +53,16 @@ final class RemoteCpuTime {
         previous = current;
     }
 
-    private static double reportedSeconds(Engine.HomeProcess home, List<MemberTable.Row<NodeReport>> rows) {
-        return rows.stream()
-                .filter(row -> row.name().equals(home.node()))
-                .flatMap(row -> row.report().guests().stream())
-                .filter(guest -> guest.key().equals(home.key()))
-                .mapToDouble(GuestReport::cpuSeconds)
-                .findFirst()
-                .orElse(0);
+    private Map<String, Map<ProcessKey, Double>> reportedSeconds(String self) {
+        Map<String, Map<ProcessKey, Double>> byHost = new HashMap<>();
+        for (MemberTable.Row<NodeReport> row : members.get()) {
+            for (GuestReport guest : row.report().guests()) {
+                if (guest.key().home().equals(self)) {
+                    byHost.computeIfAbsent(row.name(), host -> new HashMap<>()).put(guest.key(), guest.cpuSeconds());
+                }
+            }
+        }
+        return byHost;
     }
 
     /** Returns the processor time that a process has used on hosts that it has left, seconds. */

@@ -119,7 +119,7 @@ public final class ReportAssembly implements SelfReport {
         List<Engine.GuestProcess> hosted = engine.guests();
         List<HomeReport> homes = atHome.stream().map(this::homeReport).toList();
         List<GuestReport> guests = hosted.stream().map(this::guestReport).toList();
-        return ReportBudget.fit(new NodeReport(
+        return new NodeReport(
                 name,
                 incarnation,
                 sequence,
@@ -136,7 +136,7 @@ public final class ReportAssembly implements SelfReport {
                 recommendations.get(),
                 partnerSites.site(),
                 partnerSites.partners(),
-                foreignDemand(guests)));
+                foreignDemand(guests));
     }
 
     /**

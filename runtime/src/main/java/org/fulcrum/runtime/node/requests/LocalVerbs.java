@@ -79,6 +79,7 @@ public final class LocalVerbs implements VerbHandler {
             case "reload" -> reload.answer(user);
             case "keys" -> securityVerbs.keys(user);
             case "forbid" -> securityVerbs.forbid(operator, fields);
+            case "forbid-plan" -> securityVerbs.planForbid(operator, fields);
             case "events" -> securityVerbs.events(user, fields);
             case "console" -> ConsoleCalls.answer(operator, fields, member.self());
             case "move", "join", "invite", "where" -> selfService.answer(verb, fields, caller, operator, progress);
@@ -134,7 +135,9 @@ public final class LocalVerbs implements VerbHandler {
 
     /** Stores that the caller stands in for a job on another node. */
     private JsonObject started(RequestFields fields, PeerCredentials caller) throws OperatorException {
-        startedJobs.add(caller.pid(), caller.uid(), fields.process("process", member.self()));
+        ProcessKey job = fields.process("process", member.self());
+        startedJobs.add(caller.pid(), caller.uid(), job);
+        member.nodeParts().ifPresent(local -> local.jobConnections().addLauncher(caller.pid(), job));
         return LocalReplies.ok("pid", new JsonPrimitive(caller.pid()));
     }
 

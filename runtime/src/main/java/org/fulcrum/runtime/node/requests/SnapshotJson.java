@@ -6,7 +6,10 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.CpuSnapshot;
@@ -18,6 +21,7 @@ import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PolicySnapshot;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
@@ -37,13 +41,40 @@ final class SnapshotJson {
         JsonObject json = new JsonObject();
         json.addProperty("takenAt", s.takenAt().toString());
         json.addProperty("self", s.self());
-        json.add("nodes", array(s.nodes(), SnapshotJson::node));
-        json.add("processes", array(s.processes(), SnapshotJson::process));
+        Map<String, NodeLoss> absent = s.losses().stream()
+                .filter(loss -> !loss.back())
+                .collect(Collectors.toMap(NodeLoss::node, loss -> loss));
+        json.add("nodes", array(s.nodes(), node -> {
+            JsonObject line = node(node);
+            line.addProperty(
+                    "presence",
+                    Optional.ofNullable(absent.get(node.name()))
+                            .map(NodeLoss::word)
+                            .orElse("present"));
+            return line;
+        }));
+        Map<ProcessKey, String> unreachable = s.unreachablePrograms();
+        json.add("processes", array(s.processes(), process -> {
+            JsonObject line = process(process);
+            line.addProperty("unreachable", unreachable.containsKey(process.key()));
+            return line;
+        }));
         json.add("activities", array(s.activities(), SnapshotJson::activity));
         json.add("recommendations", array(s.recommendations(), SnapshotJson::recommendation));
         json.add("policy", policy(s.policy()));
         json.add("sites", array(s.sites(), SnapshotJson::site));
-        json.add("losses", array(s.losses(), SnapshotJson::loss));
+        // Scripts take each element of "losses" for a death or a lost program.
+        json.add(
+                "losses",
+                array(
+                        s.losses().stream()
+                                .filter(loss ->
+                                        !loss.silent() || !loss.programs().isEmpty())
+                                .toList(),
+                        SnapshotJson::loss));
+        json.add(
+                "notResponding",
+                array(s.losses().stream().filter(NodeLoss::isNotResponding).toList(), SnapshotJson::loss));
         return json;
     }
 
@@ -53,12 +84,16 @@ final class SnapshotJson {
         json.addProperty("site", loss.site());
         json.addProperty("since", loss.since().toString());
         json.addProperty("back", loss.back());
-        json.add("programs", array(loss.programs(), lost -> {
-            JsonObject line = program(lost.key().toString(), lost.command());
-            line.addProperty("user", lost.user());
-            return line;
-        }));
+        json.addProperty("died", !loss.silent());
+        json.add("programs", array(loss.programs(), SnapshotJson::program));
+        json.add("unreachable", array(loss.unreachable(), SnapshotJson::program));
         return json;
+    }
+
+    private static JsonObject program(NodeLoss.Program program) {
+        JsonObject line = program(program.key().toString(), program.command());
+        line.addProperty("user", program.user());
+        return line;
     }
 
     static JsonObject node(NodeSnapshot n) {

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.cluster.HomeReport;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.cluster.Reports;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.junit.jupiter.api.Test;
 
 /** Deaths and losses as the archivist n1 sees them, under virtual time. */
@@ -29,11 +30,16 @@ class LossReviewTest {
     private final Map<String, NodeReport> reports = new TreeMap<>();
     private final Map<String, Long> silentSince = new HashMap<>();
     private final Set<String> left = new HashSet<>();
+    private final Set<String> refusing = new HashSet<>();
     private final Map<String, Loss> losses = new HashMap<>();
     private final List<StoredEvent> events = new ArrayList<>();
     private long now = 1_000_000;
     private final DeathWatch watch = new DeathWatch((name, incarnation) -> left.contains(name), now);
-    private final LossReview review = new LossReview((name, incarnation) -> left.contains(name), events::add);
+    private final LossReview review = new LossReview(
+            (name, incarnation) -> left.contains(name),
+            (name, incarnation) -> refusing.contains(name),
+            OutageTimeouts.DEFAULT,
+            events::add);
 
     /** The program n1:1 runs on n2, and the program n2:2 on n3. */
     LossReviewTest() {
@@ -92,8 +98,14 @@ class LossReviewTest {
                 .filter(Loss::isShown)
                 .map(Loss::toNodeLoss)
                 .map(loss -> loss.node()
-                        + (loss.back() ? " back " : " dead ")
-                        + loss.programs().stream().map(NodeLoss.Program::key).toList())
+                        + (loss.back() ? " back " : " " + loss.word() + " ")
+                        + loss.programs().stream().map(NodeLoss.Program::key).toList()
+                        + (loss.unreachable().isEmpty()
+                                ? ""
+                                : " unreachable "
+                                        + loss.unreachable().stream()
+                                                .map(NodeLoss.Program::key)
+                                                .toList()))
                 .toList();
     }
 
@@ -105,20 +117,81 @@ class LossReviewTest {
     }
 
     @Test
-    void deadNodeLosesGuestsAndOwnProgramsAfterEightSeconds() {
+    void silentNodeIsNotRespondingUntilTheTimeoutsHaveEndedItsPrograms() {
         silence("n2");
         pass(7);
         assertEquals(List.of(), shown());
+
+        pass(1);
+        assertEquals(List.of("n2 not responding [] unreachable [n1:1, n2:2]"), shown());
+        pass(112);
+        assertEquals(List.of("node n2"), listedEvents());
+
+        report("n1", 1, 2, lost("n2", 1));
+        pass(299);
+        assertEquals(List.of("n2 not responding [n1:1] unreachable [n2:2]"), shown());
+
         pass(1);
         assertEquals(List.of("n2 dead [n1:1, n2:2]"), shown());
-        assertEquals(List.of("death n2", "loss n1:1", "loss n2:2"), listedEvents());
+        assertEquals(List.of("node n2", "death n2", "loss n2:2"), listedEvents());
+    }
+
+    @Test
+    void refusedConnectionProvesTheDeathAndTheLossOfGuests() {
+        silence("n2");
+        refusing.add("n2");
+        pass(8);
+
+        assertEquals(List.of("n2 dead [n1:1] unreachable [n2:2]"), shown());
+        assertEquals(List.of("death n2", "loss n1:1"), listedEvents());
+    }
+
+    @Test
+    void programAtHomeStaysUnreachableUntilItsNodeIsBackWithoutIt() {
+        report("n1", 1, 2);
+        report("n2", 1, 2, Reports.home("n2", 5).build());
+        pass(1);
+        silence("n2");
+        pass(1000);
+        assertEquals(List.of("n2 dead [] unreachable [n2:5]"), shown());
+
+        report("n2", now, 1);
+        pass(1);
+        assertEquals(List.of("n2 back [n2:5]"), shown());
+    }
+
+    @Test
+    void cleanRestartAfterAnOutageIsNoDeath() {
+        silence("n2");
+        pass(20);
+        report("n2", 1, 30);
+        pass(5);
+        left.add("n2");
+        refusing.add("n2");
+        silence("n2");
+        pass(20);
+        report("n2", now, 1);
+        pass(5);
+
+        assertEquals(List.of("node n2", "node n2"), listedEvents());
+    }
+
+    @Test
+    void lossOfRelease01IsADeathWithLostPrograms() {
+        String stored = """
+{"node":"n2","site":"a","incarnation":1,"sequence":1,"revision":1,"sinceMillis":5,"back":false,
+"dismissed":false,"presumed":[{"home":"n2","pid":2,"uid":0,"user":"","command":""}],"confirmed":[]}""";
+
+        losses.put("n2", PackedJson.parse(stored, Loss.class).orElseThrow());
+
+        assertEquals(List.of("n2 dead [n2:2]"), shown());
     }
 
     @Test
     void lossOutlivesTheReportsAboutIt() {
         silence("n2");
         report("n1", 1, 2, lost("n2", 1));
-        pass(300);
+        pass(420);
         report("n1", 1, 3);
         pass(10);
         assertEquals(List.of("n2 dead [n1:1, n2:2]"), shown());
@@ -145,10 +218,10 @@ class LossReviewTest {
         report("n2", 1, 30);
         pass(1);
         assertEquals(List.of(), shown());
-        assertEquals(List.of("death n2", "node n2"), listedEvents());
+        assertEquals(List.of("node n2", "node n2"), listedEvents());
         silence("n2");
         pass(10);
-        assertEquals(List.of("n2 dead [n1:1]"), shown());
+        assertEquals(List.of("n2 not responding [] unreachable [n1:1]"), shown());
     }
 
     @Test
@@ -189,7 +262,7 @@ class LossReviewTest {
         pass(25);
         assertEquals(List.of(), shown());
         pass(10);
-        assertEquals(List.of("n3 dead [n2:2]"), shown());
+        assertEquals(List.of("n3 not responding [] unreachable [n2:2]"), shown());
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
@@ -67,7 +69,9 @@ class ConfigFileTest {
                 "people.operator=ann",
                 "people.viewer=",
                 "audit.file=/var/a",
-                "record.directory=/var/x"));
+                "record.directory=/var/x",
+                "timeout.peer=30",
+                "timeout.reconnect=900"));
         List<Seed> seeds = List.of(new Seed("10.0.0.1", 7800), new Seed("host-2", 99));
         assertEquals(
                 new NodeConfig(
@@ -103,7 +107,8 @@ class ConfigFileTest {
                                         Role.VIEWER,
                                         List.of()),
                                 Optional.of(Path.of("/var/a"))),
-                        Optional.empty()),
+                        Optional.empty(),
+                        new OutageTimeouts(Duration.ofSeconds(30), Duration.ofSeconds(900))),
                 config);
     }
 
@@ -132,13 +137,16 @@ class ConfigFileTest {
                 Optional.empty(),
                 JobRules.DEFAULT,
                 SecuritySettings.DEFAULT,
-                Optional.empty());
+                Optional.empty(),
+                OutageTimeouts.DEFAULT);
         assertEquals(expected, config);
     }
 
     @ParameterizedTest
     @CsvSource({
         "cluster.port,78000,a TCP port",
+        "timeout.peer,9,seconds from 10 to 86400",
+        "timeout.reconnect,5m,seconds from 10 to 86400",
         "stream.port,-1,a TCP port",
         "stream.port,eighty,a TCP port",
         "node.name,a b,'letters, digits'",

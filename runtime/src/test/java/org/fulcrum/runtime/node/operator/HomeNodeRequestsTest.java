@@ -25,6 +25,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.NodeReport;
 import org.fulcrum.runtime.cluster.Reports;
 import org.fulcrum.runtime.core.balance.Parameters;
+import org.fulcrum.runtime.job.JobConnections;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.node.AllWelcome;
@@ -41,6 +42,8 @@ import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.scheduling.PeerEstimates;
 import org.fulcrum.runtime.scheduling.ProcessSender;
 import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,7 +90,12 @@ class HomeNodeRequestsTest {
                 clusterState,
                 nodeDrain,
                 new DrainPreview(inputs, engine, unusedMoves),
-                new JobAdmission("n1", () -> JobRules.DEFAULT, owner -> new JobTicket("127.0.0.1", 7801, "")),
+                new JobAdmission(
+                        "n1", () -> JobRules.DEFAULT, (owner, callerNode) -> new JobTicket("127.0.0.1", 7801, "")),
+                new ForbiddenNodes(
+                        engine,
+                        new JobConnections("n1", directory),
+                        Credentials.off(Identity.node("a", "n1")).watches()),
                 () -> reportedStates.add(nodeDrain.availability().state()));
         engine.homes.add(ScriptedEngine.process("n1", 100, OWNER.uid(), "n1", Optional.empty()));
         engine.movesMayEnd.complete(null);

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.report;
+package org.fulcrum.runtime.cluster;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -8,16 +8,13 @@ import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.cluster.GuestReport;
-import org.fulcrum.runtime.cluster.HomeReport;
-import org.fulcrum.runtime.cluster.NodeReport;
 
 /**
  * Shortens the lists in a report, so that the report fits into one control message. Processes that do not fit are only
- * counted. The space is 20 KiB for guests, 12 KiB for moves and 28 KiB for processes whose home is this node. Guests
- * have their own space, because only this node can measure them. The newest moves are kept. Of the processes whose home
- * is this node, those on other nodes are kept first. The estimated sizes are never too small. All methods are pure
- * functions.
+ * counted; a member that needs them sends a {@link ControlMessage.ListsQuestion}. The space is 20 KiB for guests, 12
+ * KiB for moves and 28 KiB for processes whose home is this node. Guests have their own space, because only this node
+ * can measure them. The newest moves are kept. Of the processes whose home is this node, those on other nodes are kept
+ * first. The estimated sizes are never too small. All methods are pure functions.
  */
 final class ReportBudget {
     /** Max size of all lists together, bytes. A control message has at most 64 KiB. */
@@ -42,24 +39,7 @@ final class ReportBudget {
         List<HomeReport> homes =
                 firstThatFit(LISTS_BYTES - GUESTS_BYTES - ACTIVITIES_BYTES, sorted, ReportBudget::size);
         int leftOut = r.homes().size() - homes.size() + r.guests().size() - guests.size();
-        return new NodeReport(
-                r.name(),
-                r.incarnation(),
-                r.sequence(),
-                r.observer(),
-                r.address(),
-                r.reading(),
-                homes,
-                guests,
-                activities,
-                leftOut,
-                r.cpu(),
-                r.changes(),
-                r.availability(),
-                r.recommendations(),
-                r.site(),
-                r.partners(),
-                r.foreignDemand());
+        return r.withLists(homes, guests, activities, leftOut);
     }
 
     private static <T> List<T> firstThatFit(int bytes, List<T> items, ToIntFunction<T> size) {

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.report;
+package org.fulcrum.runtime.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,11 +12,6 @@ import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.cluster.GuestReport;
-import org.fulcrum.runtime.cluster.HomeReport;
-import org.fulcrum.runtime.cluster.NodeReport;
-import org.fulcrum.runtime.cluster.Reports;
-import org.fulcrum.runtime.cluster.WireCodec;
 import org.junit.jupiter.api.Test;
 
 class ReportBudgetTest {
