@@ -326,7 +326,7 @@ int main(int argc, char **argv)
 	int program = parse(argc, argv, &options);
 	enum outcome outcome;
 
-	options.numpy = numpy_version(argv[program]);
+	options.numpy = numpy_version(argv + program);
 	outcome = register_with_node(&options);
 	if (outcome == OTHER_HOME) {
 		run_at_other_home(&options, argv + program);

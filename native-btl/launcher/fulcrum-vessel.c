@@ -132,6 +132,7 @@ static pid_t start_body(const struct request *o)
     pid_t tid = o->pid;
     struct clone_args args;
     memset(&args, 0, sizeof args);
+    args.flags = tid == 1 ? CLONE_NEWPID : 0; /* the first process of a container needs a namespace of its own */
     args.exit_signal = SIGCHLD;
     args.set_tid = (uintptr_t)&tid;
     args.set_tid_size = 1;
@@ -157,13 +158,10 @@ static __attribute__((noreturn)) void be_init(const struct request *o)
 {
     int empty[2];
     prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
-    if (o->pid == 1) {
-        errno = EINVAL;
-        fail("pid 1 cannot have a body");
-    }
     if (pipe2(empty, O_CLOEXEC) != 0)
         fail("pipe");
-    if (start_body(o) < 0)
+    pid_t body = start_body(o);
+    if (body < 0)
         fail("clone3 with set_tid");
     close(empty[1]);
     await_empty(empty[0]);
@@ -174,7 +172,7 @@ static __attribute__((noreturn)) void be_init(const struct request *o)
     for (;;) {
         int status;
         pid_t gone = wait(&status);
-        if (gone == o->pid || (gone < 0 && errno == ECHILD))
+        if (gone == body || (gone < 0 && errno == ECHILD))
             _exit(0);
     }
 }

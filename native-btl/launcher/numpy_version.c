@@ -62,7 +62,7 @@ static int version_for(const char *prefix, const char *name)
 	return version ?: version_in("%s/{local/,}lib{,64}/{%s*,python3}/{site,dist}-packages", prefix, name);
 }
 
-int numpy_version(const char *program)
+static int version_of_program(const char *program)
 {
 	char path[PATH_MAX], real[PATH_MAX], directory[PATH_MAX];
 	struct stat file;
@@ -72,4 +72,14 @@ int numpy_version(const char *program)
 		return 0;
 	/* The interpreter of a virtual environment is a link, and the packages are beside this link. */
 	return version_for(dirname(directory), basename(real));
+}
+
+int numpy_version(char *const *command)
+{
+	int version = version_of_program(command[0]);
+
+	for (char *const *word = command + 1; version == 0 && *word != NULL; word++)
+		if (strncmp(*word, "python", strlen("python")) == 0 || strstr(*word, "/bin/python") != NULL)
+			return version_of_program(*word);
+	return version;
 }

@@ -2,7 +2,10 @@
 #ifndef FULCRUM_NUMPY_VERSION_H
 #define FULCRUM_NUMPY_VERSION_H
 
-/* Returns 100 * major + minor for an interpreter, or a script with `#!`. Returns 0 if the version is unknown. */
-int numpy_version(const char *program);
+/*
+ * Returns 100 * major + minor, or 0 if the version is unknown. The command may be an interpreter, a script with `#!`, or
+ * a program such as env(1) with an interpreter among its arguments.
+ */
+int numpy_version(char *const *command);
 
 #endif

@@ -172,6 +172,9 @@ public final class Nr {
     /** fcntl(2). */
     public static final int FCNTL = 72;
 
+    /** flock(2). */
+    public static final int FLOCK = 73;
+
     /** getdents(2). */
     public static final int GETDENTS = 78;
 
@@ -216,6 +219,12 @@ public final class Nr {
 
     /** mlockall(2). */
     public static final int MLOCKALL = 151;
+
+    /** setsid(2). */
+    public static final int SETSID = 112;
+
+    /** getsid(2). */
+    public static final int GETSID = 124;
 
     /** munlockall(2). */
     public static final int MUNLOCKALL = 152;

@@ -92,6 +92,9 @@ public final class ParasiteLayout {
     /** Number of the pseudo call with which a batch puts signals back into a signal queue of the kernel. */
     public static final int REQUEUE = -2;
 
+    /** Number of the pseudo call with which a batch executes a tile instruction of AMX. */
+    public static final int USE_TILES = -3;
+
     /**
      * Size of the head of the data for {@link #REQUEUE}, in bytes. The first three fields are thread id, set of signal
      * numbers, and max number of signals. The last three are whether newer signals were removed, number of signals, and

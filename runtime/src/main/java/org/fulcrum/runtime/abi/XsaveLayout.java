@@ -31,6 +31,11 @@ public final class XsaveLayout {
 
     private static final Part PKRU_PART = new Part(2688, 8);
 
+    private static final int TILE_DATA = 18;
+
+    /** The configuration and the data of the tiles of AMX. */
+    private static final long TILE_PARTS = 1L << 17 | 1L << TILE_DATA;
+
     private static final int LEGACY_BYTES = 464;
 
     /**
@@ -110,6 +115,34 @@ public final class XsaveLayout {
         return copy;
     }
 
+    /** Returns whether a thread with this state in the common layout has data in the tiles of AMX. */
+    public static boolean usesTiles(byte[] state) {
+        return state.length >= HEADER_END && (mask(state, USED_PARTS_OFFSET) & 1L << TILE_DATA) != 0;
+    }
+
+    private static long mask(byte[] state, int offset) {
+        return ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN).getLong(offset);
+    }
+
+    /**
+     * Returns whether this processor has registers that the processor of a state lacked. The tiles of AMX do not count,
+     * because they are saved only for programs that ask for them.
+     *
+     * @param area an area of this processor, which shows the parts that the kernel has enabled
+     */
+    public static boolean hasMoreRegisters(byte[] area, byte[] state) {
+        return (mask(area, PRESENT_PARTS_OFFSET) & ~mask(state, PRESENT_PARTS_OFFSET) & ~TILE_PARTS & ~(1L << PKRU))
+                != 0;
+    }
+
+    /** Returns the size of this processor's area without the tiles of AMX, in bytes. */
+    public int bytesWithoutTiles() {
+        return places.stream()
+                .filter(p -> (p.bit() & TILE_PARTS) == 0)
+                .mapToInt(p -> p.own().end())
+                .reduce(HEADER_END, Math::max);
+    }
+
     /** Converts an area of this processor to the common layout. */
     public byte[] toCommonLayout(byte[] area) {
         byte[] state = new byte[commonBytes];
@@ -131,8 +164,8 @@ public final class XsaveLayout {
      * Converts a state in the common layout to an area for a thread on this processor.
      *
      * @param state the state in the common layout
-     * @param current current area of the thread; its parts that are missing in the state stay unchanged, such as
-     *     protection keys
+     * @param current current area of the thread. If the state has no protection keys, those of the thread stay. Its
+     *     other parts become unused, because the program has reserved no room to save them.
      */
     public byte[] toProcessorLayout(byte[] state, byte[] current) {
         if (state.length == current.length && state.length != commonBytes) {
@@ -157,7 +190,8 @@ public final class XsaveLayout {
             }
         }
         to.putLong(
-                USED_PARTS_OFFSET, from.getLong(USED_PARTS_OFFSET) & copied | to.getLong(USED_PARTS_OFFSET) & ~copied);
+                USED_PARTS_OFFSET,
+                from.getLong(USED_PARTS_OFFSET) & copied | to.getLong(USED_PARTS_OFFSET) & ~copied & 1L << PKRU);
         return area;
     }
 }

@@ -153,19 +153,20 @@ final class BodyConstruction {
         SiteUser user = new SiteUser(admitted.site(), admitted.uid(), p.gid());
         mail = new GuestMail(host.mailboxes(), key(), user.uid(), users.forMail(user));
         userFiles = new UserFiles(host.hashes(), users.forFiles(user));
-        GuestGroup newGroup = host.groups().create(admitted.bytes());
+        GuestGroup newGroup = host.groups().create(admitted.bytes(), p.nice());
         group = newGroup;
         body = Body.create(
                 host.vesselProgram(),
                 new Vessel.BodySpec(
-                        p.pid(),
+                        p.innerPid(),
                         p.uid(),
                         p.gid(),
                         offsets.monotonic(),
                         offsets.boot(),
                         users.forBody(user),
                         newGroup.directories()),
-                new VdsoImage(p.vdso()));
+                new VdsoImage(p.vdso()),
+                p.processors());
         promise.takenBy(localPid());
     }
 

@@ -1,10 +1,12 @@
 package org.fulcrum.runtime.guest;
 
 import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.Notifications;
+import org.fulcrum.runtime.platform.HomecomingCause;
 
 /**
  * Objects that all parts of a running body share.
@@ -31,6 +33,8 @@ record BodyContext(
         PendingCalls pendingCalls,
         CallMeter meter,
         ExitReport exitReport) {
+    private static final int MAX_PATH_BYTES = 4096;
+
     /**
      * Brings the program home for a call that can only be made there. The calling thread waits until the body is
      * stopped, and then repeats the call.
@@ -43,6 +47,25 @@ record BodyContext(
             pendingCalls.releaseHeld(-Errno.ERESTARTNOINTR);
         }
         home.requests().request(cause);
+    }
+
+    /** Like {@link #returnForCall(int, long, String)}. The cause is the call's name and its file. */
+    void returnForCall(int hostTid, long notification, String name, int nr, long[] arguments) {
+        String path = switch (nr) {
+            case Nr.OPEN -> path(arguments[0]);
+            case Nr.OPENAT, Nr.OPENAT2 -> path(arguments[1]);
+            default -> "";
+        };
+        returnForCall(
+                hostTid,
+                notification,
+                path.isEmpty() ? HomecomingCause.of(name, nr, arguments) : HomecomingCause.of(name, path));
+    }
+
+    private String path(long address) {
+        RequestFrame frame = new RequestFrame(body.localPid());
+        frame.begin(new long[6]);
+        return frame.addString(0, address) < 0 ? "" : frame.firstString(MAX_PATH_BYTES);
     }
 
     /**

@@ -181,6 +181,7 @@ final class BodyTracing implements Tracer.Watcher {
         int homeTid = process.homeTid(status.tid());
         if (homeTid != 0) {
             process.remove(homeTid);
+            body.processorMasks().remove(homeTid);
             usage.threadEnded(threads.remove(status.tid()));
             pendingCalls.stopped(status.tid());
         }
@@ -218,7 +219,8 @@ final class BodyTracing implements Tracer.Watcher {
             return new TraceeEvent.OtherStop();
         }
         untakenCalls.correctBeforeSignal(status.tid(), signal);
-        boolean homeSignal = Signals.stopsByDefault(signal) || Signals.dumpsCoreByDefault(signal) && dumpsCore();
+        boolean homeSignal = Signals.stopsByDefault(signal)
+                || Signals.dumpsCoreByDefault(signal) && (dumpsCore() || isFirstOfNamespace());
         boolean caught = homeSignal
                 && signal != Signals.SIGSTOP
                 && (ProcFs.statusMask(body.localPid(), "SigCgt") & Signals.bit(signal)) != 0;
@@ -231,6 +233,13 @@ final class BodyTracing implements Tracer.Watcher {
      */
     private boolean dumpsCore() {
         return ResourceLimits.allowsCoreDump(body.localPid());
+    }
+
+    /**
+     * The kernel does not end a traced process with pid 1 for a fault, so the thread would repeat the fault forever.
+     */
+    private boolean isFirstOfNamespace() {
+        return process.leader() == 1;
     }
 
     private void step(int hostTid, TraceeEvent event) {
@@ -325,6 +334,7 @@ final class BodyTracing implements Tracer.Watcher {
         }
         int child = (int) ptrace.eventMessage(parent);
         process.add(homeTid, child);
+        body.processorMasks().inherit(process.homeTid(parent), homeTid);
         machines.put(child, new TraceeMachine(TraceeMachine.State.RUNNING, stopping));
         cloneCalls.noteNewThread(parent, child);
         threads.add(homeTid, child);

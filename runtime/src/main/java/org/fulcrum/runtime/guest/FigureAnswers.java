@@ -2,6 +2,7 @@ package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.Locale;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -19,7 +20,8 @@ import org.fulcrum.runtime.platform.ResourceUsage;
 /**
  * Answers reads of files in /proc/self that would show the deputy instead of the program. This node sends the contents
  * of the body's own file to the home node, which completes the read with them. Only statistics and the command line are
- * handled this way. For any other access to a file that the home node reports as special, the program returns home.
+ * handled this way, and {@link OwnMemoryCalls} handles the memory. For any other access to a file that the home node
+ * reports as special, the program returns home.
  */
 final class FigureAnswers {
     private static final long TICK_MICROS = 10_000;
@@ -58,6 +60,8 @@ final class FigureAnswers {
         boolean reads = isRead(call.nr());
         if (context.residency().isFrozen()) {
             pendingCalls.answerRestart(call.hostTid(), call.notification(), -Errno.ERESTARTNOINTR);
+        } else if (OwnMemoryCalls.canExecute(call, path)) {
+            OwnMemoryCalls.execute(context, call);
         } else if (reads && call.outs().count() == 1 && ProcSelfFiles.isProvidedByHost(path)) {
             String text = ownContents(path, call.homeTid());
             if (text.isEmpty()) {
@@ -113,18 +117,27 @@ final class FigureAnswers {
         if (text.isEmpty()) {
             return text;
         }
-        int thread = homeTid == 0 ? context.key().pid() : homeTid; // the file of a process describes its first thread
+        int thread =
+                homeTid == 0 ? body.process().leader() : homeTid; // the file of a process describes its first thread
         return switch (name) {
             case "stat" ->
                 stat(
                         text,
                         homeTid == 0 ? body.tracer().call(usage::processUsage) : usage.threadUsage(homeTid),
                         thread == reader);
-            case "status" -> status(text, usage.peaks(UsageReader.peaks(text)), thread == reader);
+            case "status" -> status(withAffinity(text, thread), usage.peaks(UsageReader.peaks(text)), thread == reader);
             case "schedstat" ->
                 usage.threadNanos(ProcessorClock.EXACT, thread) + text.substring(Math.max(0, text.indexOf(' ')));
             default -> text;
         };
+    }
+
+    private String withAffinity(String status, int tid) {
+        BitSet mask = body.processorMasks().of(tid);
+        return withLine(
+                withLine(status, "Cpus_allowed:", AffinityCalls.hex(mask)),
+                "Cpus_allowed_list:",
+                AffinityCalls.list(mask));
     }
 
     private static String status(String status, MemoryPeaks peaks, boolean running) {

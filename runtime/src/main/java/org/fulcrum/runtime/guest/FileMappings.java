@@ -49,6 +49,7 @@ final class FileMappings {
     private final BodyMappings mappings;
     private final CommandQueue commands;
     private final UserFiles files;
+    private final MappingWatch watch;
 
     /** The body's descriptors of incomplete copies, by the notification of their call. Only for the tracer thread. */
     private final Map<Long, Long> copies = new HashMap<>();
@@ -58,7 +59,8 @@ final class FileMappings {
      *
      * @param files tests whether this node has the same file
      */
-    FileMappings(BodyContext context, CommandQueue commands, UserFiles files) {
+    FileMappings(BodyContext context, CommandQueue commands, UserFiles files, MappingWatch watch) {
+        this.watch = watch;
         this.context = context;
         body = context.body();
         mappings = new BodyMappings(body);
@@ -82,6 +84,7 @@ final class FileMappings {
                 return;
             }
             arguments[0] = address;
+            watch.beginMapping(call.hostTid(), address, address + mappedBytes(call));
             send(call.withArguments(arguments), CallLayout.MAP_FILE, arguments);
         });
     }
@@ -200,6 +203,7 @@ final class FileMappings {
                 release(call.arguments());
             }
         });
+        watch.endMapping(call.hostTid(), result >= 0);
         answer(call, result < 0 && context.residency().isFrozen() ? STOPPED : result);
     }
 
@@ -207,7 +211,7 @@ final class FileMappings {
         if (result == STOPPED) {
             context.pendingCalls().answerRestart(call.hostTid(), call.notification(), -Errno.ERESTARTNOINTR);
         } else if (result == UNAVAILABLE || result == -Errno.ENOSYS) { // ENOSYS: the home node cannot help
-            context.returnForCall(call.hostTid(), call.notification(), "mmap");
+            context.returnForCall(call.hostTid(), call.notification(), "mmap", call.nr(), call.arguments());
         } else {
             context.notifications().answer(call.notification(), result);
         }

@@ -106,8 +106,10 @@ public final class GuestBody {
                 String peer = r.string(256);
                 int port = r.int32();
                 String token = r.string(StreamServer.MAX_TOKEN_BYTES);
-                commands.enqueue(
-                        "connection for the memory", command, () -> capture.connectPages(command, peer, port, token));
+                commands.enqueue("connection for the memory", command, () -> {
+                    session().mappingWatch().beforeMove();
+                    capture.connectPages(command, peer, port, token);
+                });
             }
             case Frames.SEND_PAGES ->
                 commands.enqueue("page transfer", command, () -> capture.sendPages(command, body()));
@@ -220,7 +222,7 @@ public final class GuestBody {
     void resendAfterReconnect() {
         Session s = session();
         s.emptyPolls().clear();
-        CallMarshal marshal = new CallMarshal(localPid(), key().pid());
+        CallMarshal marshal = new CallMarshal(localPid(), body().process().leader());
         s.context().pendingCalls().bySequence().forEach((sequence, call) -> {
             try {
                 home.resendCall(sequence, call, marshal);
@@ -232,6 +234,7 @@ public final class GuestBody {
         s.signals().cancelSignalledCalls(); // signals may have arrived while the home node could not cancel calls
         home.requests().repeat();
         exitReport.repeat();
+        s.mappingWatch().repeatReport();
         body().tracer().post(s.tracing()::repeatMirrorRequests);
     }
 
@@ -242,6 +245,9 @@ public final class GuestBody {
      */
     void keepUp(GuestUpkeep.Memory memory, boolean cleansUp) {
         construction.adaptTo(memory, cleansUp);
+        if (isRunning()) {
+            session().mappingWatch().checkIfBodyHasRun();
+        }
         NotificationLoop calls = loop;
         if (cleansUp && calls != null) {
             calls.shrinkBuffers();

@@ -67,6 +67,15 @@ final class GuestGroup implements AutoCloseable {
         return directories;
     }
 
+    /** Gives the group the weight of a thread with this nice value. A failure leaves the usual weight. */
+    void setNice(int nice) {
+        try {
+            write(nice, "cpu.weight.nice");
+        } catch (IOException e) {
+            LOG.debug("weight of {} not set: {}", directories, e.getMessage());
+        }
+    }
+
     /** Limits the number of the program's threads. */
     void limitThreads(int threads) throws IOException {
         write(Math.clamp(threads, 1, MAX_THREADS) + EXTRA_TASKS, "pids.max");

@@ -18,13 +18,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the control groups of guests, with cgroup v1 or v2. The groups are children of the node's group, so that
- * limits and figures of the node include its guests. Thread-safe.
+ * limits and figures of the node include its guests. Only guests with a nice value may be elsewhere. Thread-safe.
  */
 final class GuestGroups {
     private static final Logger LOG = LoggerFactory.getLogger(GuestGroups.class);
     private static final AtomicLong NUMBERS = new AtomicLong();
     private static final String RUNTIME_PID =
             Long.toString(ProcessHandle.current().pid());
+
+    private static final List<String> LIMITS = List.of("memory.max", "memory.high", "cpu.max", "cpuset.cpus");
+
+    /** The node's group in cgroup v2, and its parents. */
+    private final List<Path> unified = CgroupDirectories.directoriesOf(
+            KernelFiles.read(Path.of("/proc/self/cgroup")), KernelFiles.read(Path.of("/proc/self/mountinfo")), "");
 
     private final Set<Path> parents = new LinkedHashSet<>();
 
@@ -39,6 +45,9 @@ final class GuestGroups {
                 Path parent = parentFor(controller);
                 removeLeftovers(parent);
                 parents.add(parent);
+                if (unified.indexOf(parent) == 0) {
+                    removeLeftovers(unified.getLast());
+                }
             } catch (IOException e) {
                 LOG.warn(
                         LogEvent.NODE_LIMITED,
@@ -100,10 +109,45 @@ final class GuestGroups {
         }
     }
 
-    /** Creates the group of a guest that was admitted with this much memory, in bytes. */
-    GuestGroup create(long admittedBytes) throws IOException {
+    /**
+     * Creates the group of a guest.
+     *
+     * @param admittedBytes memory with which the guest was admitted
+     * @param nice the guest's lowest nice value if it is above 0, and otherwise 0
+     */
+    GuestGroup create(long admittedBytes, int nice) throws IOException {
         String name = prefix + RUNTIME_PID + "-" + NUMBERS.incrementAndGet();
-        return GuestGroup.create(
-                parents.stream().map(parent -> parent.resolve(name)).toList(), admittedBytes);
+        Optional<Path> root = nice > 0 ? rootForWeights(unified) : Optional.empty();
+        Set<Path> chosen = new LinkedHashSet<>(parents);
+        root.ifPresent(path -> {
+            chosen.remove(unified.getFirst());
+            chosen.add(path);
+        });
+        GuestGroup group = GuestGroup.create(
+                chosen.stream().map(parent -> parent.resolve(name)).toList(), admittedBytes);
+        if (root.isPresent()) {
+            group.setNice(nice);
+        }
+        return group;
+    }
+
+    /**
+     * Returns the root of cgroup v2 if a guest's niceness counts only there. With the cpu controller, the node's group
+     * gets the same share as all users together, whatever the nice values in it are. Returns empty if the guest would
+     * escape a limit of the node.
+     *
+     * @param groups the node's group and its parents
+     */
+    static Optional<Path> rootForWeights(List<Path> groups) {
+        if (groups.isEmpty() || !Files.isWritable(groups.getLast())) {
+            return Optional.empty();
+        }
+        String controllers = KernelFiles.read(groups.getLast().resolve("cgroup.subtree_control"));
+        boolean limited = groups.subList(0, groups.size() - 1).stream()
+                .flatMap(group -> LIMITS.stream().map(group::resolve))
+                .map(KernelFiles::read)
+                .anyMatch(limit -> !limit.isBlank() && !limit.startsWith("max"));
+        return Optional.of(groups.getLast())
+                .filter(root -> !limited && List.of(controllers.split("\\s+")).contains("cpu"));
     }
 }

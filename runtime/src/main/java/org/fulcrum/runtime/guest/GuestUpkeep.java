@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One thread that manages the memory of all guests. It adapts their limits and their {@link KillOrder}, and frees
- * buffers that large calls have left behind. The thread ends when there is no guest.
+ * One thread that manages the memory of all guests. It adapts their limits and their {@link KillOrder}, frees buffers
+ * that large calls have left behind, and starts the checks of {@link MappingWatch}. The thread ends when there is no
+ * guest.
  */
 final class GuestUpkeep implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GuestUpkeep.class);

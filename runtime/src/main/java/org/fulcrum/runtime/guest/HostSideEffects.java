@@ -1,11 +1,13 @@
 package org.fulcrum.runtime.guest;
 
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.linux.Body;
 import org.fulcrum.runtime.linux.Kernel;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.RemoteMemory;
 import org.fulcrum.runtime.linux.ResourceLimits;
+import org.fulcrum.runtime.linux.SessionWeight;
 
 /**
  * Repeats calls on this node that the home node has already executed. These calls set limits and priorities that this
@@ -16,6 +18,7 @@ final class HostSideEffects {
     private static final int LIMIT_BYTES = 16;
 
     private final Body body;
+    private final HostedBody residency;
     private final ThreadIds threads;
     private final int minNice;
     private final BodyUsage usage;
@@ -31,6 +34,7 @@ final class HostSideEffects {
      */
     HostSideEffects(BodyContext context, BodyUsage usage, GuestTimers timers) {
         body = context.body();
+        residency = context.residency();
         threads = context.threads();
         minNice = context.ofOtherSite() ? 0 : Integer.MIN_VALUE; // guests of other sites get no raised priority
         this.usage = usage;
@@ -52,8 +56,14 @@ final class HostSideEffects {
         }
         long[] arguments = call.arguments();
         switch (call.rule().nr()) {
-            case Nr.SETPRIORITY ->
+            case Nr.SETPRIORITY -> {
                 Kernel.call(Nr.SETPRIORITY, arguments[0], hostTid, Math.max(minNice, (int) arguments[2]));
+                body.tracer().post(() -> {
+                    if (!residency.isFrozen()) {
+                        SessionWeight.adapt(body.process());
+                    }
+                });
+            }
             case Nr.SETRLIMIT -> limit(arguments[0], arguments[1]);
             case Nr.PRLIMIT64 -> limit(arguments[1], arguments[2]);
             case Nr.TIMER_DELETE -> {

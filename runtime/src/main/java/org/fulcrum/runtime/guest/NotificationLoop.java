@@ -36,6 +36,7 @@ final class NotificationLoop {
     private final FileMappings fileMappings;
     private final Semaphore opened = new Semaphore(0);
     private final ReentrantLock callLock = new ReentrantLock();
+    private final MappingWatch mappingWatch;
     private final long[] arguments = new long[6];
 
     /**
@@ -57,9 +58,10 @@ final class NotificationLoop {
         timers = session.timers();
         memoryCalls = session.memoryCalls();
         fileMappings = session.fileMappings();
+        mappingWatch = session.mappingWatch();
         int localPid = context.body().localPid();
         mailCalls = new MailCalls(notifications, localPid, session.mail());
-        marshal = new CallMarshal(localPid, context.key().pid());
+        marshal = new CallMarshal(localPid, context.body().process().leader());
     }
 
     /**
@@ -155,7 +157,7 @@ final class NotificationLoop {
         // The runtimes reach a body and its deputy through their first threads, so these must not end alone.
         boolean endsFirstThread = nr == Nr.EXIT && hostTid == context.body().localPid();
         if (endsFirstThread || memoryCalls.needsHome(nr, arguments)) {
-            context.returnForCall(hostTid, id, rule.name());
+            returnForCall(id, hostTid, nr, rule);
             return;
         }
         switch (rule.kind()) {
@@ -175,7 +177,7 @@ final class NotificationLoop {
             case COUNTED -> usageCalls.answerUsage(id, hostTid, arguments);
             case FORWARD, BOTH, EXIT, END -> forward(id, hostTid, nr, rule);
             case ANONYMOUS -> mapFile(id, hostTid, nr, rule);
-            case HOME, NATIVE, THREAD, ANSWERED, ABSENT -> context.returnForCall(hostTid, id, rule.name());
+            case HOME, NATIVE, THREAD, ANSWERED, ABSENT -> returnForCall(id, hostTid, nr, rule);
         }
     }
 
@@ -192,6 +194,10 @@ final class NotificationLoop {
         return cached;
     }
 
+    private void returnForCall(long id, int hostTid, int nr, SyscallRule rule) {
+        context.returnForCall(hostTid, id, rule.name(), nr, arguments);
+    }
+
     private boolean targetsOwnThread(SyscallRule rule) {
         int homeTid = (int) arguments[rule.threadArgument()];
         return homeTid == 0 ? rule.kind() != SyscallRule.Kind.OWN : threads.hostTidOf(homeTid) != 0;
@@ -199,7 +205,7 @@ final class NotificationLoop {
 
     private void mapFile(long id, int hostTid, int nr, SyscallRule rule) {
         if (!FileMappings.canMap(nr, arguments)) {
-            context.returnForCall(hostTid, id, rule.name());
+            returnForCall(id, hostTid, nr, rule);
             return;
         }
         fileMappings.start(new PendingCall(
@@ -217,13 +223,14 @@ final class NotificationLoop {
 
     private void forward(long id, int hostTid, int nr, SyscallRule rule) throws IOException {
         if (marshal.readsPendingSignal(nr, arguments)) {
-            context.returnForCall(hostTid, id, rule.name());
+            returnForCall(id, hostTid, nr, rule);
             return;
         }
+        mappingWatch.beforeCall(nr, arguments);
         int homeTid = threads.homeTidOf(hostTid);
         long length = marshal.build(homeTid, nr, rule, arguments);
         if (length == CallMarshal.NEEDS_HOME) {
-            context.returnForCall(hostTid, id, rule.name());
+            returnForCall(id, hostTid, nr, rule);
         } else if (length < 0) {
             notifications.answer(id, length);
         } else {

@@ -21,6 +21,11 @@ final class PolicyCalls {
         if ((int) withThread[0] == 0) {
             withThread[0] = context.threads().homeTidOf(hostTid);
         }
+        if (AffinityCalls.canExecute(rule.nr())) {
+            context.notifications()
+                    .answer(notification, AffinityCalls.execute(context, (int) withThread[0], rule.nr(), arguments));
+            return;
+        }
         context.answerOnTracer(hostTid, notification, () -> {
             long result = context.body().callByCourier(rule.nr(), withThread);
             answer(context, notification, hostTid, rule, result, result == -Errno.EPERM);

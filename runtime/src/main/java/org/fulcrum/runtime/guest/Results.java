@@ -164,7 +164,7 @@ final class Results {
             notifications.answer(call.notification(), result); // the tracer thread may be waiting for this answer
         } else if (maySucceedAtHome(call.nr(), result)) {
             context.returnForCall(
-                    call.hostTid(), call.notification(), call.rule().name());
+                    call.hostTid(), call.notification(), call.rule().name(), call.nr(), call.arguments());
         } else {
             signals.answerAfterSignals(call, result);
         }

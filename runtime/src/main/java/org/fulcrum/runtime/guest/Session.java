@@ -18,6 +18,7 @@ import org.fulcrum.runtime.platform.ProcessUsage;
  * @param timers timers of the body that signal one thread
  * @param memoryCalls decides where to execute calls on shared memory
  * @param fileMappings maps files into the body
+ * @param mappingWatch notices files that the program has unmapped
  */
 record Session(
         BodyContext context,
@@ -30,7 +31,8 @@ record Session(
         UsageCalls usageCalls,
         GuestTimers timers,
         MemoryCalls memoryCalls,
-        FileMappings fileMappings) {
+        FileMappings fileMappings,
+        MappingWatch mappingWatch) {
     /**
      * Creates the objects for a body that is complete and has not run yet.
      *
@@ -54,7 +56,8 @@ record Session(
         SignalDelivery signals = new SignalDelivery(context, tracing);
         UsageCalls usageCalls = new UsageCalls(context, usage);
         GuestTimers timers = new GuestTimers(context, signals, image);
-        FileMappings fileMappings = new FileMappings(context, commands, files);
+        MappingWatch mappingWatch = new MappingWatch(context, commands, image.mappings());
+        FileMappings fileMappings = new FileMappings(context, commands, files, mappingWatch);
         Results results = new Results(
                 context, commands, signals, emptyPolls, maskedWaits, usage, usageCalls, timers, fileMappings);
         MemoryCalls memoryCalls = new MemoryCalls(image.openMemory());
@@ -69,6 +72,7 @@ record Session(
                 usageCalls,
                 timers,
                 memoryCalls,
-                fileMappings);
+                fileMappings,
+                mappingWatch);
     }
 }

@@ -63,6 +63,7 @@ final class BorrowedDescriptors implements AutoCloseable {
     record DescriptorCopy(int fd, Type type, String procPath, boolean runtimeMayWrite, boolean takesOneValuePerWrite) {}
 
     private final int pidfd;
+    private @Nullable ProcView procView;
     private final Mirrors mirrors;
     private final Map<Integer, DescriptorCopy> copies = new HashMap<>();
     private final NativeMemory stat = new NativeMemory(STAT_BYTES);
@@ -146,10 +147,23 @@ final class BorrowedDescriptors implements AutoCloseable {
         return INTERNET_DOMAINS.contains(Descriptors.option(fd, SO_DOMAIN));
     }
 
+    /** Returns /proc as the deputy sees it. The program may mount another one only at home. */
+    ProcView procView() {
+        if (procView == null) {
+            procView = ProcView.of(mirrors);
+        }
+        return procView;
+    }
+
+    /** Returns the path under which the host knows a file that describes the deputy. */
+    String pathForHost(DescriptorCopy copy) {
+        return procView().forHost(copy.procPath(), mirrors);
+    }
+
     private String procPath(int fd) {
         try {
             String path = Files.readSymbolicLink(Path.of("/proc/self/fd/" + fd)).toString();
-            return ProcSelfFiles.describesDeputy(path, mirrors.pid()) ? path : "";
+            return ProcSelfFiles.describesDeputy(path, procView().pid()) ? path : "";
         } catch (IOException e) {
             return "";
         }

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.linux.FrameStream;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
 import org.fulcrum.runtime.linux.SettingsWatch;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.platform.BodyLayout;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.wire.Frames;
 import org.slf4j.Logger;
@@ -82,6 +83,14 @@ final class CallService implements AutoCloseable {
     /** Informs the host if polls that found nothing ready may now have a result. */
     void reportOutdatedPolls() throws IOException {
         boolean unusedReported = results.reportOutdatedPolls();
+    }
+
+    /** Removes the files from the deputy that the body has unmapped. */
+    void unmapUnusedFiles(BodyLayout body) {
+        Mirror mirror = mirrorCalls.idleMirror();
+        if (!mirrorCalls.busy()) {
+            mappedFiles.unmapUnused(body, v -> deputy.mirrors().call(mirror, Nr.MUNMAP, v.start(), v.length()));
+        }
     }
 
     /** Returns the calls that mirrors are executing. */
@@ -240,7 +249,7 @@ final class CallService implements AutoCloseable {
             Mirror made = deputy.mirrors().of((int) tid);
             if (made != null) {
                 epoll.add(made.socket());
-                settings.addThread(made.tid(), parent);
+                settings.addThread(made.tid(), made.localTid(), parent);
             }
         }
         FrameWriter writer = new FrameWriter(SMALL_FRAME_BYTES);

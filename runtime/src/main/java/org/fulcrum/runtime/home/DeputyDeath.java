@@ -3,6 +3,7 @@ package org.fulcrum.runtime.home;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.Mirrors;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
+import org.fulcrum.runtime.linux.PidNamespace;
 import org.fulcrum.runtime.linux.Signals;
 import org.fulcrum.runtime.platform.ProcessImage;
 
@@ -32,6 +33,6 @@ final class DeputyDeath {
         mask[signal - 1 >> 3] = (byte) (1 << (signal - 1 & 7));
         mirrors.memory().write(mirrors.pid(), at, mask);
         mirrors.call(mirror, Nr.RT_SIGPROCMASK, SIG_UNBLOCK, at, 0, 8);
-        mirrors.send(mirror, Nr.TGKILL, new long[] {mirrors.pid(), mirror.tid(), signal});
+        mirrors.send(mirror, Nr.TGKILL, new long[] {PidNamespace.innerId(mirrors.pid()), mirror.tid(), signal});
     }
 }

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.linux.SignalLog;
 import org.fulcrum.runtime.linux.SpinBudget;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.Wire;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -404,6 +405,7 @@ public final class DeputyLoop {
             case Frames.CANCEL -> link.service().mirrorCalls().cancel((int) stream.sequence());
             case Frames.SIGNAL_QUEUED -> signalRelay.confirm(stream.sequence());
             case Frames.WANTED -> signalfdSignals.leaveToListener(stream.payloadLong(0));
+            case Frames.MAPPINGS -> link.service().unmapUnusedFiles(Wire.layout(stream.reader()));
             case Frames.NEED_MIRROR -> link.service().makeMirror((int) stream.sequence());
             case Frames.DROP_MIRROR -> link.service().endMirror((int) stream.sequence(), 0);
             default -> link.listener().control(stream.type(), stream.sequence(), stream.payload());

@@ -60,7 +60,7 @@ final class FigureReads {
         ReadText previous = texts.remove(programFd);
         byte[] whole = previous != null && previous.isContinuedBy(file.procPath(), from)
                 ? previous.bytes()
-                : currentText(file.procPath(), call);
+                : currentText(descriptors.procView().root() + file.procPath(), call);
         int start = (int) Math.min(from, whole.length);
         byte[] part = new byte[Math.min(whole.length - start, call.length(1))];
         System.arraycopy(whole, start, part, 0, part.length);

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.Kernel;
@@ -14,6 +16,7 @@ import org.fulcrum.runtime.linux.Mirrors;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.platform.BodyLayout;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;
@@ -70,6 +73,22 @@ final class MappedFiles {
         results.send(call.sequence(), 0, CallLayout.MAPPED_FILE);
     }
 
+    /** Removes the mappings of files that the body no longer has, and gives up their leases. */
+    void unmapUnused(BodyLayout body, Consumer<Vma> unmap) {
+        List<Vma> mappings;
+        try {
+            mappings = ProcFs.mappings(mirrors.pid());
+        } catch (IOException ended) {
+            return;
+        }
+        Set<Vma> unused = Set.copyOf(body.unusedIn(mappings));
+        if (!unused.isEmpty()) {
+            unused.forEach(unmap);
+            files.keepProtected()
+                    .accept(mappings.stream().filter(v -> !unused.contains(v)).toList());
+        }
+    }
+
     /**
      * Returns whether a copy of the file is as good as the file. A shared mapping requires that nobody writes the file.
      */
@@ -81,7 +100,7 @@ final class MappedFiles {
     }
 
     private Path descriptor(CallRequest call) {
-        return Path.of("/proc/" + call.tid() + "/fd/" + (int) call.argument(4));
+        return Path.of("/proc/" + mirrors.pid() + "/fd/" + (int) call.argument(4));
     }
 
     /**

@@ -249,7 +249,7 @@ final class MirrorCalls {
             return;
         }
         forget(p);
-        if (answer > 0 && ThreadListing.isReadBy(p.call, mirrors.pid())) {
+        if (answer > 0 && ThreadListing.isReadBy(p.call, mirrors)) {
             byte[] entries = mirrors.memory().read(mirrors.pid(), p.addresses[0], (int) answer);
             if (!ThreadListing.answer(p.call, entries, mirrors, results)) {
                 start(p.call);
@@ -326,7 +326,7 @@ final class MirrorCalls {
      * the maximum size of the file system does not.
      */
     private static boolean isSignalPending(Mirror mirror, int signal) {
-        return (ProcFs.statusMask(mirror.tid(), "SigPnd") & Signals.bit(signal)) != 0;
+        return (ProcFs.statusMask(mirror.localTid(), "SigPnd") & Signals.bit(signal)) != 0;
     }
 
     /**

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.home;
 
 import java.nio.file.Path;
+import java.util.Objects;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.FileKinds;
 import org.fulcrum.runtime.linux.Mirrors;
@@ -24,7 +25,12 @@ final class PartialWrites {
         int fd = (int) call.argument(0);
         // The mirror never takes its SIGPIPE, so the pending signal alone may come from an earlier call.
         return FileKinds.isPipe(Path.of("/proc/" + mirrors.pid() + "/fd/" + fd))
-                && (ProcFs.statusMask(call.tid(), "SigPnd") & Signals.bit(Signals.SIGPIPE)) != 0
+                && (ProcFs.statusMask(
+                                        Objects.requireNonNull(mirrors.of(call.tid()))
+                                                .localTid(),
+                                        "SigPnd")
+                                & Signals.bit(Signals.SIGPIPE))
+                        != 0
                 && hasNoReader(mirrors, fd);
     }
 

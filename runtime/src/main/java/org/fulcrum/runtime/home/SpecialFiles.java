@@ -17,6 +17,8 @@ import org.fulcrum.runtime.platform.CallLayout;
  * ({@link CallLayout#SPECIAL_FILE}). Not thread-safe.
  */
 final class SpecialFiles {
+    private static final int O_WRONLY = 1;
+    private static final int O_RDWR = 2;
     private static final int O_DIRECT = 0x4000;
     private static final int SO_TYPE = 3;
     private static final int SO_DOMAIN = 39;
@@ -59,7 +61,9 @@ final class SpecialFiles {
     private String describe(CallRequest call, boolean writes) {
         DescriptorCopy copy = descriptors.get((int) call.argument(0));
         if (copy != null && !copy.procPath().isEmpty()) {
-            return copy.procPath();
+            return allows(copy.fd(), writes)
+                    ? descriptors.pathForHost(copy)
+                    : ""; // otherwise the kernel answers with EBADF
         }
         if (copy != null && copy.takesOneValuePerWrite() && call.hasBufferWith(CallLayout.JOINED)) {
             return "a file that takes each part of a vector separately";
@@ -69,6 +73,10 @@ final class SpecialFiles {
             return "a file with O_DIRECT"; // the file would accept the first parts, even if it rejects the whole length
         }
         return messageSocket(call, writes);
+    }
+
+    private static boolean allows(int fd, boolean writes) {
+        return Descriptors.hasStatusFlag(fd, O_RDWR) || Descriptors.hasStatusFlag(fd, O_WRONLY) == writes;
     }
 
     private static boolean isDirect(int fd) {

@@ -23,13 +23,13 @@ final class ThreadListing {
     private ThreadListing() {}
 
     /** Returns whether a call lists the threads of the deputy. */
-    static boolean isReadBy(CallRequest call, int pid) {
+    static boolean isReadBy(CallRequest call, Mirrors mirrors) {
         if (call.nr() != Nr.GETDENTS64 && call.nr() != Nr.GETDENTS) {
             return false;
         }
         try {
-            return Files.readSymbolicLink(Path.of("/proc/" + pid + "/fd/" + (int) call.argument(0)))
-                    .equals(Path.of("/proc/" + pid + "/task"));
+            return Files.readSymbolicLink(Path.of("/proc/" + mirrors.pid() + "/fd/" + (int) call.argument(0)))
+                    .equals(Path.of("/proc/" + ProcView.of(mirrors).pid() + "/task"));
         } catch (IOException closed) {
             return false;
         }
@@ -57,6 +57,7 @@ final class ThreadListing {
     private static byte[] programEntries(int nr, byte[] entries, Mirrors mirrors) {
         ByteBuffer all = ByteBuffer.wrap(entries).order(ByteOrder.LITTLE_ENDIAN);
         ByteBuffer visible = ByteBuffer.allocate(entries.length);
+        ProcView view = ProcView.of(mirrors);
         int nameOffset = nr == Nr.GETDENTS64 ? NAME_64 : NAME;
         for (int at = 0; at < entries.length; ) {
             int length = all.getShort(at + ENTRY_LENGTH);
@@ -64,7 +65,7 @@ final class ThreadListing {
                 break; // another process has written to the deputy's memory
             }
             int tid = number(entries, at + nameOffset, at + length);
-            if (tid == 0 || mirrors.of(tid) != null) {
+            if (tid == 0 || view.isMirror(tid, mirrors)) {
                 visible.put(entries, at, length);
             }
             at += length;

@@ -53,6 +53,7 @@ public final class Body implements AutoCloseable {
     private final int pid;
     private final VdsoImage homeVdso;
     private final BodySignals signals;
+    private final ProcessorMasks processorMasks;
     private long completedAtNanos;
     private ProcessUsage missingUsage = ProcessUsage.NONE;
     private @Nullable MemoryLayout layout;
@@ -62,7 +63,8 @@ public final class Body implements AutoCloseable {
     /** The state from before a capture, as far as the capture has changed it. Confined to the tracer thread. */
     private @Nullable ProcessImage undo;
 
-    private Body(Vessel vessel, int pid, VdsoImage homeVdso) {
+    private Body(Vessel vessel, int pid, VdsoImage homeVdso, byte[] homeProcessors) {
+        processorMasks = new ProcessorMasks(Scheduling.processorsOf(vessel.body()), homeProcessors);
         this.homeVdso = homeVdso;
         this.vessel = vessel;
         this.pid = pid;
@@ -75,10 +77,12 @@ public final class Body implements AutoCloseable {
      * Creates an empty body.
      *
      * @param homeVdso the vdso that the home node's kernel maps into every process
+     * @param homeProcessors mask of the home node's processors
      */
-    public static Body create(Path vesselProgram, Vessel.BodySpec order, VdsoImage homeVdso) throws IOException {
+    public static Body create(Path vesselProgram, Vessel.BodySpec order, VdsoImage homeVdso, byte[] homeProcessors)
+            throws IOException {
         Vessel vessel = Vessel.start(vesselProgram, order);
-        Body body = new Body(vessel, order.pid(), homeVdso);
+        Body body = new Body(vessel, order.pid(), homeVdso, homeProcessors);
         try {
             body.tracer.run(body::seize);
             return body;
@@ -92,9 +96,6 @@ public final class Body implements AutoCloseable {
         Ptrace ptrace = tracer.ptrace();
         Kernel.check(ptrace.seize(vessel.init(), 0), "attaching to the vessel");
         process.seizeAll(Ptrace.OPTIONS_BODY);
-        List<Integer> tids = process.threads();
-        tids.forEach(process::remove);
-        process.add(pid, vessel.body());
         process.blockSignals(pid);
     }
 
@@ -130,7 +131,7 @@ public final class Body implements AutoCloseable {
             HomeVdso bodyVdso = new HomeVdso(process, homeVdso, image.mappings());
             vdso = bodyVdso;
             MemoryLayout memory = new MemoryLayout(process, image, runs, missingFiles, bodyVdso);
-            memory.createMappings(Optional.of(files));
+            memory.createMappings(Optional.of(files), new FileViews(process, List.of(), List.of()));
             layout = memory;
         });
     }
@@ -164,7 +165,8 @@ public final class Body implements AutoCloseable {
             UsageHooks hooks = new UsageHooks(
                     process,
                     CLibrary.of(captured.mappings(), captured.memoryMap().getFirst()));
-            ProcessImage image = hooks.install(captured, vdso());
+            ProcessImage image = hooks.install(processorMasks.takeFrom(captured), vdso());
+            RegisterRoom.ensure(process, image);
             rawLeadNanos.ifPresent(hooks::setRawLead);
             ThreadRebuild threads =
                     new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image));
@@ -238,12 +240,14 @@ public final class Body implements AutoCloseable {
     }
 
     /**
-     * Arms the timers that count processor time, and sets the locking of new mappings. Must run on the tracer thread.
+     * Arms the timers that count processor time, and applies the niceness and the locking of new mappings. Must run on
+     * the tracer thread.
      *
      * @param mayLock whether the body may lock as much memory as the program at home
      */
     public void applySettings(boolean mayLock) {
         arrival().apply(mayLock);
+        SessionWeight.adapt(process);
     }
 
     /** Returns whether the body may lock as much memory as the program at home. Must run on the tracer thread. */
@@ -266,6 +270,11 @@ public final class Body implements AutoCloseable {
         for (int tid : process.threads()) {
             Kernel.check(tracer.ptrace().resume(process.hostTid(tid), 0), "resuming thread " + tid);
         }
+    }
+
+    /** Returns the affinities of the program's threads. */
+    public ProcessorMasks processorMasks() {
+        return processorMasks;
     }
 
     /** Returns the means to queue signals in the body. */
@@ -343,7 +352,8 @@ public final class Body implements AutoCloseable {
             undo = capture.undoImage(threads, 0, 0);
             List<OpenMemory> openMemory = MemoryViews.mapOpenMemory(process);
             undo = undo.withOpenMemory(openMemory);
-            ProcessImage image = arrival().restoreIn(capture.complete(threads, slots, Capture.ProcessSignals.TRAVEL));
+            ProcessImage image = processorMasks.restoreIn(
+                    arrival().restoreIn(capture.complete(threads, slots, Capture.ProcessSignals.TRAVEL)));
             undo = image.with(bodyVdso.homeMappings(image.mappings())).withOpenMemory(openMemory);
             return undo;
         });

@@ -76,7 +76,7 @@ public final class DeputyParking {
             if (slot != idleMirror.slot()) {
                 mirrors.all().values().stream()
                         .filter(m -> m.slot() == slot)
-                        .map(Mirrors.Mirror::tid)
+                        .map(Mirrors.Mirror::localTid)
                         .findFirst()
                         .ifPresentOrElse(Mirrors::awaitCall, () -> Mirrors.awaitCall(listenerTid));
             }
@@ -136,8 +136,9 @@ public final class DeputyParking {
         /** Removes the resources from a process that does not become a deputy. */
         void release(TracedProcess process) {
             process.descriptors().closePairs(pairs);
-            process.add(listenerTid, listenerTid);
-            process.endThread(listenerTid);
+            int tid = PidNamespace.innerId(listenerTid);
+            process.add(tid, listenerTid);
+            process.endThread(tid);
         }
     }
 
@@ -244,7 +245,7 @@ public final class DeputyParking {
                 process.hostTid(tid),
                 mirrors.controlBlocks().address(slot),
                 ParasiteLayout.SERVE);
-        mirrors.add(new Mirrors.Mirror(tid, slot, pair.runtimeFd()));
+        mirrors.add(new Mirrors.Mirror(tid, process.hostTid(tid), slot, pair.runtimeFd()));
     }
 
     /**
@@ -275,7 +276,7 @@ public final class DeputyParking {
         if (!deputy.mirrors().awaitEnding()) {
             throw new IllegalStateException("a mirror thread of deputy " + pid + " did not end in time");
         }
-        TracedProcess process = new TracedProcess(ptrace, pid, pid);
+        TracedProcess process = new TracedProcess(ptrace, pid, PidNamespace.innerId(pid));
         process.seizeAll(Ptrace.OPTIONS_HOME, deputy.listenerTid());
         DeputyGuard.requireScratch(process.pid(), image.scratchBase());
         process.adoptScratch(image.scratchBase(), image.scratchSlots());

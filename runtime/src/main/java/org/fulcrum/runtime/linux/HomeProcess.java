@@ -78,7 +78,7 @@ public final class HomeProcess implements AutoCloseable {
         SleepTimes sleeps = SleepTimes.of(pid);
         Tracer tracer = Tracer.atHome(pid);
         try {
-            TracedProcess process = new TracedProcess(tracer.ptrace(), pid, pid);
+            TracedProcess process = new TracedProcess(tracer.ptrace(), pid, PidNamespace.innerId(pid));
             tracer.run(() -> process.seizeAll(Ptrace.OPTIONS_HOME));
             return new HomeProcess(tracer, process, sleeps);
         } catch (RuntimeException | Error e) {
@@ -89,7 +89,7 @@ public final class HomeProcess implements AutoCloseable {
 
     /** Attaches a tracer to a deputy whose body is stopped on its host. */
     public static HomeProcess unpark(Deputy deputy, ProcessImage image) {
-        Tracer tracer = Tracer.atHome(image.pid());
+        Tracer tracer = Tracer.atHome(deputy.mirrors().pid());
         try {
             TracedProcess process = tracer.call(() -> DeputyParking.unpark(tracer.ptrace(), deputy, image));
             return new HomeProcess(tracer, process, SleepTimes.NONE);
@@ -105,8 +105,8 @@ public final class HomeProcess implements AutoCloseable {
      * @param image the process's image, as recorded by the earlier runtime
      * @param stage state of the process at the time when that runtime died
      */
-    public static Deputy recover(ProcessImage image, DeputyRecovery.Stage stage) {
-        HomeProcess home = freeze(image.pid());
+    public static Deputy recover(int pid, ProcessImage image, DeputyRecovery.Stage stage) {
+        HomeProcess home = freeze(pid);
         try {
             return home.tracer.call(() -> new DeputyRecovery(home.process, image).recover(stage));
         } finally {
@@ -250,8 +250,8 @@ public final class HomeProcess implements AutoCloseable {
      *
      * @param undo the state that the earlier runtime recorded
      */
-    public static void restore(ProcessImage undo, CrashRecord record) {
-        HomeProcess home = freeze(undo.pid());
+    public static void restore(int pid, ProcessImage undo, CrashRecord record) {
+        HomeProcess home = freeze(pid);
         try (home) {
             home.tracer.run(() -> home.putBack(undo, record));
             home.detach(record);
@@ -447,8 +447,8 @@ public final class HomeProcess implements AutoCloseable {
     }
 
     /** Gives the mappings their final protections and files. All pages must have arrived. */
-    public void finishMemory(ProcessImage captured) {
-        tracer.run(() -> rebuild().finishMemory(captured));
+    public void finishMemory() {
+        tracer.run(() -> rebuild().finishMemory());
     }
 
     /**

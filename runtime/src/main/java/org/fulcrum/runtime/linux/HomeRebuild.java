@@ -6,6 +6,7 @@ import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
+import org.fulcrum.runtime.platform.Vma;
 
 /**
  * Gives a returning process the memory and the state of its body. {@link HomeProcess} then commits the move and resumes
@@ -13,6 +14,7 @@ import org.fulcrum.runtime.platform.ProcessUsage;
  */
 final class HomeRebuild {
     private final TracedProcess process;
+    private final FileViews views;
     private final ReadOnlyFiles readFiles;
     private final UsageHooks usageHooks;
     private final HomeVdso vdso;
@@ -21,13 +23,15 @@ final class HomeRebuild {
     /** Creates the memory mappings of the body in the process. */
     HomeRebuild(TracedProcess process, ProcessImage image, PageRuns runs) {
         this.process = process;
-        readFiles = new ReadOnlyFiles(process);
+        List<Vma> deputy = process.mappings();
+        views = new FileViews(process, deputy, image.mappings());
+        readFiles = new ReadOnlyFiles(process, deputy, image, views);
         // The library is searched now, because the mappings of the body may lack the names of files.
-        usageHooks = new UsageHooks(
-                process, CLibrary.of(process.mappings(), image.memoryMap().getFirst()));
+        usageHooks =
+                new UsageHooks(process, CLibrary.of(deputy, image.memoryMap().getFirst()));
         vdso = new HomeVdso(process, HomeVdso.localImage(), image.mappings());
         layout = new MemoryLayout(process, image, runs, List.of(), vdso);
-        layout.createMappings(Optional.empty());
+        layout.createMappings(Optional.empty(), views);
     }
 
     /** Returns the addresses that receive the body's pages. */
@@ -36,9 +40,10 @@ final class HomeRebuild {
     }
 
     /** Gives the mappings their final protections and files. All pages must have arrived. */
-    void finishMemory(ProcessImage captured) {
+    void finishMemory() {
         layout.finish();
-        readFiles.restore(captured);
+        readFiles.restore();
+        views.removeUnused();
     }
 
     /**

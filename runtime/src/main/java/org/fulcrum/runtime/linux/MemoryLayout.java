@@ -69,9 +69,10 @@ final class MemoryLayout {
      * Removes the mappings that are not in the image, and creates the missing mappings of the image.
      *
      * @param bodyFiles files for a new, empty process, whose own mappings must all be removed; empty for a process at
-     *     home, which opens its files itself
+     *     home, which has its files
+     * @param views makes the mappings of files at home
      */
-    void createMappings(Optional<BodyFiles> bodyFiles) {
+    void createMappings(Optional<BodyFiles> bodyFiles, FileViews views) {
         boolean isNewVessel = bodyFiles.isPresent();
         // Without its seals, the program could change mappings that its deputy can never change.
         if (isNewVessel && !sealedMappings().isEmpty() && !KernelFeatures.has(KernelFeature.MSEAL)) {
@@ -79,7 +80,9 @@ final class MemoryLayout {
                     "the program has sealed memory, and the kernel of this node lacks mseal (Linux 6.10)");
         }
         List<Vma> current = process.mappingsWithFlags();
-        List<Vma> existing = current.stream().filter(v -> !v.kernelOwned()).toList();
+        List<Vma> existing = current.stream()
+                .filter(v -> !v.kernelOwned() && !views.contains(v))
+                .toList();
         Set<Vma> copied = new LinkedHashSet<>(FileCopies.select(missingFiles));
         Set<Vma> missing = Set.copyOf(missingFiles);
         List<Vma> wanted = image.mappings().stream()
@@ -102,11 +105,16 @@ final class MemoryLayout {
         Set<Vma> shown = SharedObject.allMappings(objects);
         List<MappingDiff.Step> plan = MappingDiff.plan(
                 existing, wanted.stream().filter(v -> !shown.contains(v)).toList());
+        views.prepare(plan.stream()
+                .filter(s -> s.action() == MappingDiff.Action.MAP)
+                .map(MappingDiff.Step::range)
+                .filter(v -> v.fileBacked() && !v.mailbox())
+                .toList());
         unmap(plan);
         Optional<FileSupply> supply = bodyFiles.map(
                 files -> new FileSupply(files, process.descriptors().channel()));
         try {
-            map(plan, new Batch(supply));
+            map(plan, new Batch(supply, views));
         } finally {
             supply.ifPresent(s -> Descriptors.close(s.channel().runtimeFd()));
         }
@@ -175,9 +183,11 @@ final class MemoryLayout {
         private final List<Step> steps = new ArrayList<>();
         private final Optional<FileSupply> supply;
         private final Map<Integer, Vma> checks = new HashMap<>();
+        private final FileViews views;
         private int sentFiles;
 
-        Batch(Optional<FileSupply> supply) {
+        Batch(Optional<FileSupply> supply, FileViews views) {
+            this.views = views;
             this.supply = supply;
         }
 
@@ -200,7 +210,9 @@ final class MemoryLayout {
                 mapOpenedFile(v, O_RDWR_CLOEXEC_NOFOLLOW, MAP_SHARED | MAP_NORESERVE);
             } else if (v.fileBacked()) {
                 flush();
-                mapOpenedFile(v, O_RDONLY_CLOEXEC, v.shared() ? MAP_SHARED : MAP_PRIVATE);
+                if (!views.map(v)) {
+                    mapOpenedFile(v, O_RDONLY_CLOEXEC, v.shared() ? MAP_SHARED : MAP_PRIVATE);
+                }
             } else {
                 int flags = (v.shared() ? MAP_SHARED : MAP_PRIVATE) | MAP_ANONYMOUS | MAP_FIXED | MAP_NORESERVE;
                 if (v.stack()) {

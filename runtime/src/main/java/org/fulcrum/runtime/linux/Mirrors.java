@@ -28,6 +28,7 @@ public final class Mirrors implements AutoCloseable {
     private static final int CLONE_ARGS_STACK_SIZE = 48;
 
     private final int pid;
+    private final boolean nested;
     private final long scratch;
     private final int slots;
     private final RemoteMemory memory = new RemoteMemory();
@@ -46,11 +47,12 @@ public final class Mirrors implements AutoCloseable {
     /**
      * One mirror.
      *
-     * @param tid thread id of the mirror
+     * @param tid thread id that the program sees
+     * @param localTid thread id on this node, which differs in a PID namespace
      * @param slot index of the mirror's slot in the scratch region, the runtime's memory in the deputy
      * @param socket the runtime's end of the mirror's socket
      */
-    public record Mirror(int tid, int slot, int socket) {}
+    public record Mirror(int tid, int localTid, int slot, int socket) {}
 
     /**
      * The last call that a mirror executed for an earlier runtime.
@@ -68,6 +70,7 @@ public final class Mirrors implements AutoCloseable {
      */
     Mirrors(int pid, long scratch, int slots) {
         this.pid = pid;
+        nested = PidNamespace.isNested(pid);
         this.scratch = scratch;
         this.slots = slots;
         slotUsed = new boolean[slots];
@@ -98,6 +101,11 @@ public final class Mirrors implements AutoCloseable {
     /** Returns the deputy's pid. */
     public int pid() {
         return pid;
+    }
+
+    /** Returns whether the deputy has a PID namespace of its own. */
+    public boolean isNested() {
+        return nested;
     }
 
     /** Records the last call that a mirror executed for an earlier runtime. */
@@ -202,7 +210,7 @@ public final class Mirrors implements AutoCloseable {
     private void remove(int tid) {
         Mirror removed = mirrors.remove(tid);
         if (removed != null) {
-            endingTids[removed.slot()] = tid;
+            endingTids[removed.slot()] = removed.localTid();
             Descriptors.close(removed.socket());
         }
     }
@@ -319,7 +327,7 @@ public final class Mirrors implements AutoCloseable {
 
     /** Interrupts a blocked call of a mirror. The call ends with EINTR, unless it has a result already. */
     public void cancel(Mirror mirror) {
-        Signals.cancel(pid, mirror.tid());
+        Signals.cancel(pid, mirror.localTid());
     }
 
     /**
@@ -379,7 +387,7 @@ public final class Mirrors implements AutoCloseable {
             }
             return tid;
         }
-        add(new Mirror((int) tid, slot, runtimeFd));
+        add(new Mirror((int) tid, nested ? PidNamespace.localId(pid, (int) tid) : (int) tid, slot, runtimeFd));
         return tid;
     }
 

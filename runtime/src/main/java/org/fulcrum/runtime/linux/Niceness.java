@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import java.util.Collection;
+import java.util.Iterator;
 import org.fulcrum.runtime.abi.Nr;
 
 /** Sets the nice value of threads (setpriority(2)). On Linux, each thread has its own nice value. */
@@ -43,5 +45,14 @@ public final class Niceness {
             ProcFs.threads(pid).forEach(tid -> set(tid, RUNTIME));
         }
         return of(pid) != 0;
+    }
+
+    /** Returns the lowest nice value of some threads if it is above 0, and otherwise 0. */
+    public static int lowestAboveZero(Collection<Integer> tids) {
+        int lowest = tids.isEmpty() ? 0 : Integer.MAX_VALUE;
+        for (Iterator<Integer> tid = tids.iterator(); lowest > 0 && tid.hasNext(); ) {
+            lowest = Math.clamp(of(tid.next()), 0, lowest);
+        }
+        return lowest;
     }
 }

@@ -8,13 +8,14 @@ import org.fulcrum.runtime.abi.Nr;
  * The memory of one program, through {@code /proc/PID/mem}. Unlike the pid, the open file does not follow the process
  * into another program. It also reaches pages that the process itself may not read.
  */
-final class ProcessMemoryFile implements AutoCloseable {
+public final class ProcessMemoryFile implements AutoCloseable {
     private static final int AT_CWD = -100;
     private static final int O_RDWR_CLOEXEC = 0x8_0002;
 
     private int fd;
 
-    ProcessMemoryFile(int pid) {
+    /** Opens the memory of a process. */
+    public ProcessMemoryFile(int pid) {
         NativeMemory path = NativeMemory.ofString("/proc/" + pid + "/mem");
         try {
             fd = (int) Kernel.check(
@@ -26,7 +27,7 @@ final class ProcessMemoryFile implements AutoCloseable {
     }
 
     /** Returns the number of copied bytes, or the negative errno that process_vm_readv(2) would return. */
-    synchronized long copy(boolean write, long address, long local, long length) {
+    public synchronized long copy(boolean write, long address, long local, long length) {
         long bytes = fd < 0 ? 0 : Kernel.call(write ? Nr.PWRITE64 : Nr.PREAD64, fd, local, length, address);
         if (bytes == 0) {
             return -Errno.ESRCH;

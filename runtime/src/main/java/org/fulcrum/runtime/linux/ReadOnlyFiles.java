@@ -2,12 +2,10 @@ package org.fulcrum.runtime.linux;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 
@@ -18,38 +16,37 @@ import org.fulcrum.runtime.platform.Vma;
  */
 final class ReadOnlyFiles {
     private static final int CHUNK_BYTES = 256 << 10;
-    private static final int AT_CWD = -100;
-    private static final int O_CLOEXEC = 0x8_0000;
-    private static final int MAP_SHARED_FIXED = 0x11;
 
     private final TracedProcess process;
-    private final List<Vma> files;
+    private final FileViews views;
+
+    /** The parts of the deputy's files at whose addresses the body has plain memory. */
+    private final List<Vma> candidates;
 
     /**
      * Finds the files that a deputy still has mapped. Must be called before the deputy receives the memory of its body.
      */
-    ReadOnlyFiles(TracedProcess process) {
+    ReadOnlyFiles(TracedProcess process, List<Vma> deputy, ProcessImage image, FileViews views) {
         this.process = process;
-        files = process.mappings().stream().filter(Vma::isReadOnlySharedFile).toList();
+        this.views = views;
+        candidates = deputy.stream()
+                .filter(Vma::isReadOnlySharedFile)
+                .flatMap(file -> image.mappings().stream()
+                        .filter(v -> v.path().isEmpty() && !v.shared() && v.protection() == file.protection())
+                        .filter(v -> v.start() >= file.start() && v.end() <= file.end())
+                        .map(v -> file.slice(v.start(), v.end())))
+                .toList();
+        views.prepare(candidates);
     }
 
     /**
      * Maps the files of the deputy again where their bytes have arrived as plain memory. If the path of a file now
      * leads to another file or to none, its bytes stay plain memory.
      */
-    void restore(ProcessImage image) {
-        for (Vma file : files) {
-            for (Vma v : image.mappings()) {
-                boolean copy = v.path().isEmpty() && !v.shared() && v.protection() == file.protection();
-                if (copy
-                        && v.start() >= file.start()
-                        && v.end() <= file.end()
-                        && isSameFile(file)
-                        && hasContents(file.slice(v.start(), v.end()))) {
-                    map(file.slice(v.start(), v.end()));
-                }
-            }
-        }
+    void restore() {
+        candidates.stream()
+                .filter(file -> isSameFile(file) && hasContents(file))
+                .forEach(views::map);
     }
 
     private boolean isSameFile(Vma file) {
@@ -82,18 +79,6 @@ final class ReadOnlyFiles {
             return true;
         } catch (IOException | KernelException unreadable) {
             return false;
-        }
-    }
-
-    private void map(Vma v) {
-        Injection.Payload payload = process.injection().new Payload();
-        long name = payload.add((v.path() + "\0").getBytes(StandardCharsets.ISO_8859_1));
-        payload.write();
-        int leader = process.leader();
-        long fd = process.call(leader, Nr.OPENAT, AT_CWD, name, O_CLOEXEC, 0);
-        if (!Kernel.failed(fd)) {
-            process.call(leader, Nr.MMAP, v.start(), v.length(), v.protection(), MAP_SHARED_FIXED, fd, v.offset());
-            process.call(leader, Nr.CLOSE, fd);
         }
     }
 }

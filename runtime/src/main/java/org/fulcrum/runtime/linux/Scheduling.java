@@ -72,6 +72,11 @@ public final class Scheduling {
         return mask;
     }
 
+    /** Returns the mask of the processors on which a thread may run. Empty if the thread has ended. */
+    public static byte[] processorsOf(int tid) {
+        return processors(tid, new NativeMemory(PROCESSORS_BYTES));
+    }
+
     private static byte[] processors(int tid, NativeMemory memory) {
         long bytes = Kernel.call(Nr.SCHED_GETAFFINITY, tid, PROCESSORS_BYTES, memory.address());
         return Kernel.failed(bytes) ? new byte[0] : memory.get(0, (int) bytes);
@@ -90,7 +95,8 @@ public final class Scheduling {
             Kernel.call(Nr.SCHED_SETATTR, tid, memory.address(), 0);
         }
         int bytes = Math.min(manners.processorMask().length, PROCESSORS_BYTES);
-        if (bytes > 0) {
+        // An unchanged mask may be that of a cpuset. As an affinity, it would not grow with the cpuset.
+        if (bytes > 0 && !Arrays.equals(manners.processorMask(), processors(tid, memory))) {
             memory.put(0, manners.processorMask(), 0, bytes);
             Kernel.call(Nr.SCHED_SETAFFINITY, tid, bytes, memory.address());
         }

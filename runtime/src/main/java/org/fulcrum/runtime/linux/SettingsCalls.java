@@ -24,8 +24,8 @@ final class SettingsCalls {
     private static final int MADV_DONTNEED = 4;
     private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
     private static final int ARCH_GET_XCOMP_PERM = 0x1022;
-    private static final int ARCH_REQ_XCOMP_PERM = 0x1023;
-    private static final int XFEATURE_XTILEDATA = 18;
+    static final int ARCH_REQ_XCOMP_PERM = 0x1023;
+    static final int XFEATURE_XTILEDATA = 18;
     private static final int PAGE_BYTES = 4096;
 
     private final TracedProcess process;

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,11 @@ public final class SettingsWatch {
 
     private final int pid;
     private final TreeMap<Integer, ThreadScheduling> expected = new TreeMap<>();
+
+    /** The ids on this node, for threads whose program sees another id. */
+    private final Map<Integer, Integer> localTids = new HashMap<>();
+
+    private int leader;
     private final Set<Integer> changingThreads = new HashSet<>();
     private List<Long> expectedLimits = new ArrayList<>();
     private int lastCheckedTid;
@@ -44,24 +50,37 @@ public final class SettingsWatch {
     /** Expects the current settings of a deputy that an earlier runtime has left. */
     public synchronized void expectCurrent(Collection<Integer> tids) {
         reset();
-        tids.forEach(tid -> expected.put(tid, Scheduling.of(tid)));
+        tids.forEach(tid -> expected.put(tid, current(tid)));
+    }
+
+    private ThreadScheduling current(int tid) {
+        return Scheduling.of(localTids.getOrDefault(tid, tid));
     }
 
     private void reset() {
         expected.clear();
+        localTids.clear();
+        leader = PidNamespace.innerId(pid);
+        if (PidNamespace.isNested(pid)) {
+            ProcFs.threads(pid).forEach(localTid -> localTids.put(PidNamespace.innerId(localTid), localTid));
+        }
         changingThreads.clear();
         expectedLimits = new ArrayList<>(ResourceLimits.all(pid));
     }
 
     /** Adds a new mirror. If another process has changed its parent, the mirror has inherited this change. */
-    public synchronized void addThread(int tid, int parent) {
+    public synchronized void addThread(int tid, int localTid, int parent) {
+        if (localTid != tid) {
+            localTids.put(tid, localTid);
+        }
         ThreadScheduling ofParent = expected.get(parent);
-        expected.put(tid, ofParent != null && hasChanged(parent) ? ofParent : Scheduling.of(tid));
+        expected.put(tid, ofParent != null && hasChanged(parent) ? ofParent : current(tid));
     }
 
     /** Removes a mirror that ends. */
     public synchronized void removeThread(int tid) {
         expected.remove(tid);
+        localTids.remove(tid);
         changingThreads.remove(tid);
     }
 
@@ -85,7 +104,7 @@ public final class SettingsWatch {
         }
         if (nr == Nr.SETPRIORITY) {
             int target = (int) arguments[1] == 0 ? tid : (int) arguments[1];
-            expected.computeIfPresent(target, (t, before) -> withNice(before, Scheduling.of(t)));
+            expected.computeIfPresent(target, (t, before) -> withNice(before, current(t)));
         } else if (nr == Nr.SETRLIMIT) {
             expectLimit((int) arguments[0]);
         } else if ((int) arguments[0] == 0 || expected.containsKey((int) arguments[0])) {
@@ -107,18 +126,18 @@ public final class SettingsWatch {
         if (expected.isEmpty() || !changingThreads.isEmpty()) {
             return false;
         }
-        boolean found = ResourceLimits.differAway(expectedLimits, ResourceLimits.all(pid)) || hasChanged(pid);
+        boolean found = ResourceLimits.differAway(expectedLimits, ResourceLimits.all(pid)) || hasChanged(leader);
         for (int i = Math.min(MAX_THREADS, expected.size()); i > 0 && !found; i--) {
             Map.Entry<Integer, ThreadScheduling> next = expected.higherEntry(lastCheckedTid);
             lastCheckedTid = next == null ? expected.firstKey() : next.getKey();
-            found = lastCheckedTid != pid && hasChanged(lastCheckedTid);
+            found = lastCheckedTid != leader && hasChanged(lastCheckedTid);
         }
         return found;
     }
 
     private boolean hasChanged(int tid) {
         ThreadScheduling before = expected.get(tid);
-        ThreadScheduling now = Scheduling.of(tid);
+        ThreadScheduling now = current(tid);
         return before != null
                 && isKnown(before)
                 && isKnown(now)
@@ -137,7 +156,7 @@ public final class SettingsWatch {
 
     private ThreadImage withChanges(ThreadImage thread) {
         ThreadScheduling before = expected.get(thread.tid());
-        ThreadScheduling now = Scheduling.of(thread.tid());
+        ThreadScheduling now = current(thread.tid());
         ThreadScheduling away = thread.scheduling();
         if (before == null || !isKnown(before) || !isKnown(now) || !isKnown(away)) {
             return thread;

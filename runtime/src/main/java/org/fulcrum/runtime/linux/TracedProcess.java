@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A process whose threads are stopped by this tracer, with the means to make them execute calls. Threads are identified
- * by their thread id at home ({@code homeTid}). In a PID namespace they have another id on this node ({@code hostTid}).
- * Confined to the tracer thread.
+ * by the id that their program sees ({@code homeTid}). In a body or a container they have another id on this node
+ * ({@code hostTid}). Confined to the tracer thread.
  */
 public final class TracedProcess {
     private static final int MAX_VDSO_TURNS = 2000;
@@ -60,7 +60,7 @@ public final class TracedProcess {
         this.pid = pid;
         this.leader = leader;
         injection = new Injection(ptrace, memory, pid, 0);
-        threadFreeze = new ThreadFreeze(ptrace, pid, this::stash);
+        threadFreeze = new ThreadFreeze(ptrace, pid, (tid, info) -> stash(PidNamespace.innerId(tid), info));
     }
 
     /** Returns the ptrace requests of this tracer. */
@@ -153,19 +153,20 @@ public final class TracedProcess {
     /** Attaches to all threads of the process except one, and stops them. */
     void seizeAll(long options, int except) {
         Set<Integer> attached = new HashSet<>(hostTid.values());
+        boolean nested = PidNamespace.isNested(pid);
         boolean more = true;
         while (more) {
             more = false;
             for (int tid : ProcFs.threads(pid)) {
                 if (tid != except && !attached.contains(tid) && threadFreeze.seize(tid, options)) {
                     attached.add(tid);
-                    hostTid.put(tid, tid);
+                    hostTid.put(nested ? PidNamespace.innerId(tid) : tid, tid);
                     repeatCallEndedByStop(tid);
                     more = true;
                 }
             }
         }
-        if (pid != except && !hostTid.containsKey(pid)) {
+        if (pid != except && !hostTid.containsKey(leader)) {
             throw new KernelException("attaching to the first thread of process " + pid, Errno.ESRCH);
         }
     }

@@ -36,7 +36,7 @@ final class DeputyLoops {
                     process.forwardedCalls(),
                     ResourceLimits.maxFileSize(process.pid()),
                     new ResultStore(results, deputy.mirrors().slots()),
-                    new FileServices(context.hashes(), process::preventWritesTo),
+                    new FileServices(context.hashes(), process::preventWritesTo, process::preventWritesOnlyTo),
                     process.settingsWatch());
         } catch (IOException e) {
             throw new UncheckedIOException(

@@ -72,7 +72,7 @@ final class Homecoming {
             progress.phase(MovePhase.FREEZE);
             progress.programFrozen();
             away.pauseSignals();
-            captured = source.stopBody(List.of(), away.image(), server);
+            captured = source.stopBody(process.pid(), List.of(), away.image(), server);
             faults.reached(FaultPoint.RETURN_STOPPED);
         } catch (MoveFailed | RuntimeException | Error e) {
             MoveBroken.unlessRolledBack(e, away::thaw);
@@ -98,7 +98,7 @@ final class Homecoming {
         try (HomeProcess target = stopDeputy(away, captured)) {
             restoreMemory(away, captured, target);
             process.usedAway(captured.usage().missingIn(target.usage()));
-            target.finishMemory(captured.image());
+            target.finishMemory();
             process.allowWrites(); // the program may open its mapped files for writing as soon as it runs
             ProcessImage image = process.settingsWatch().keepChangesIn(captured.image());
             faults.reached(FaultPoint.RETURN_REBUILT);

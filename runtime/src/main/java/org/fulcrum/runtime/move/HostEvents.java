@@ -5,6 +5,7 @@ import java.util.function.BiFunction;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +24,12 @@ final class HostEvents implements HostLink.Events {
     }
 
     @Override
-    public void needHome(HostLink link, String cause) {
+    public void needHome(HostLink link, String reported) {
         processes.findByLink(link).ifPresent(p -> {
             if (!p.recordEvent(link, HostMessage.NEEDS_HOME)) {
                 return; // the process is already moving; if that move fails, this event is reported again
             }
+            String cause = HomecomingCause.withFile(reported, p.pid());
             p.recordHomecoming(cause);
             LOG.info(LogEvent.MOVE_DECIDED, "{} comes home: {}", p.key(), cause);
             CompletableFuture<MoveResult> coming = bringHome.apply(p, cause);

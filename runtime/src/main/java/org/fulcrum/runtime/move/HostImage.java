@@ -1,7 +1,9 @@
 package org.fulcrum.runtime.move;
 
 import java.io.IOException;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
+import org.fulcrum.runtime.linux.PidNamespace;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.Scheduling;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -14,9 +16,11 @@ final class HostImage {
      * Refuses the image of another process. For a host of another site, replaces raised priorities by those of the
      * deputy's threads.
      *
+     * @param pid pid of the deputy
      * @param before the image with which the process went to the host
      */
-    static ProcessImage checked(ProcessImage image, ProcessImage before, boolean fromOtherSite) throws IOException {
+    static ProcessImage checked(int pid, ProcessImage image, ProcessImage before, boolean fromOtherSite)
+            throws IOException {
         if (image.pid() != before.pid()
                 || image.scratchBase() != before.scratchBase()
                 || image.scratchSlots() != before.scratchSlots()) {
@@ -25,8 +29,9 @@ final class HostImage {
         if (!fromOtherSite) {
             return image;
         }
-        Set<Integer> deputyThreads = Set.copyOf(ProcFs.threads(image.pid()));
-        return image.mapThreads(t -> t.withScheduling(
-                Scheduling.limitedTo(deputyThreads.contains(t.tid()) ? t.tid() : image.pid(), t.scheduling())));
+        Map<Integer, Integer> localTids = new HashMap<>();
+        ProcFs.threads(pid).forEach(localTid -> localTids.put(PidNamespace.innerId(localTid), localTid));
+        return image.mapThreads(
+                t -> t.withScheduling(Scheduling.limitedTo(localTids.getOrDefault(t.tid(), pid), t.scheduling())));
     }
 }

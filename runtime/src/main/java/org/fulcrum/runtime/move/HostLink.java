@@ -247,16 +247,18 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     /**
      * Stops the body on the host, and returns its captured image.
      *
+     * @param pid pid of the deputy
      * @param missing paths of files that the target node does not have
      * @param before the image with which the process went to the host
      */
-    CapturedProcess stopBody(Collection<String> missing, ProcessImage before, StreamServer server) throws MoveFailed {
+    CapturedProcess stopBody(int pid, Collection<String> missing, ProcessImage before, StreamServer server)
+            throws MoveFailed {
         send(Frames.STOP, Wire.texts(List.copyOf(missing)));
         try {
             FrameReader image = new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS));
             CapturedProcess sent = ImageCodec.capturedProcess(image);
             return new CapturedProcess(
-                    HostImage.checked(sent.image(), before, server.isFromOtherSite(stream)),
+                    HostImage.checked(pid, sent.image(), before, server.isFromOtherSite(stream)),
                     sent.pageRuns(),
                     sent.wholeMappings(),
                     sent.usage());

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.move;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -214,6 +215,13 @@ final class ManagedProcess {
     /** Also protects the file of a mapping that the process makes while it is away. Returns whether this succeeded. */
     synchronized boolean preventWritesTo(Vma mapping) {
         return readLeases != null && readLeases.add(pid(), mapping);
+    }
+
+    /** Lets other processes write the files that the process has unmapped while it is away. */
+    synchronized void preventWritesOnlyTo(List<Vma> mappings) {
+        if (readLeases != null) {
+            readLeases.retain(mappings);
+        }
     }
 
     /** Lets other processes write the files again, because this process is at home or has ended. */

@@ -9,7 +9,10 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.linux.Clocks;
 import org.fulcrum.runtime.linux.FileWatches;
 import org.fulcrum.runtime.linux.HomeProcess;
+import org.fulcrum.runtime.linux.Niceness;
+import org.fulcrum.runtime.linux.PidNamespace;
 import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.Scheduling;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.Frames;
@@ -89,6 +92,10 @@ final class Movement {
         progress.phase(MovePhase.BUILD);
         long rawLeadNanos = Clocks.rawLeadNanos();
         byte[] vdso = HomeProcess.vdso();
+        int innerPid = PidNamespace.innerId(process.pid());
+        int nice = Niceness.lowestAboveZero(ProcFs.threads(process.pid()));
+        byte[] processors =
+                Scheduling.processorsOf((int) ProcessHandle.current().pid());
         Clocks.Reading now = Clocks.now(); // must come last: the clocks of the body are behind by the time from here
         if (process.away() == null) {
             context.faults().reached(FaultPoint.DEPART_CONNECTED);
@@ -98,6 +105,8 @@ final class Movement {
                 Wire.prepare(new Wire.Prepare(
                         home,
                         process.pid(),
+                        innerPid,
+                        nice,
                         process.uid(),
                         process.gid(),
                         now.monotonic(),
@@ -106,6 +115,7 @@ final class Movement {
                         process.epoch() + 1,
                         files,
                         vdso,
+                        processors,
                         source)));
         try {
             FrameReader r = new FrameReader(link.await(Frames.PREPARED, HostLink.STEP_TIMEOUT_MILLIS));

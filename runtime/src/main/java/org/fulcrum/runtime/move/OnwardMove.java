@@ -52,7 +52,7 @@ final class OnwardMove {
             progress.programFrozen();
             away.pauseSignals();
             Set<String> missing = body.missingFiles(mappedFiles(away));
-            CapturedProcess captured = away.link().stopBody(missing, away.image(), context.server());
+            CapturedProcess captured = away.link().stopBody(process.pid(), missing, away.image(), context.server());
             checkFiles(captured.image(), missing);
             CompletableFuture<DescriptorTable> descriptors = DescriptorTable.readInBackground(process.pid());
             faults.reached(FaultPoint.ONWARD_STOPPED);

@@ -50,7 +50,7 @@ final class Preflight {
             checkArchitecture(pid, reasons);
             List<Vma> mappings = ProcFs.mappings(pid);
             checkMappings(pid, mappings, false, reasons);
-            writtenFileBlocker(pid, mappings).ifPresent(reasons::add);
+            ReadLeases.writtenFiles(pid, mappings).forEach(path -> reasons.add(writtenFileBlocker(path)));
             reasons.addAll(descriptorBlockers(DescriptorTable.read(pid)));
             checkTimers(pid, reasons);
             reasons.addAll(Limits.ofProcess(pid, mappings, anonymousBytes(pid)));
@@ -60,7 +60,7 @@ final class Preflight {
             }
             reasons.add(Finding.UNREADABLE.blocker("process " + pid + " cannot be examined: " + gone.getMessage()));
         }
-        return Optional.of(new Findings(reasons, anonymousBytes(pid)));
+        return Optional.of(new Findings(reasons.stream().distinct().toList(), anonymousBytes(pid)));
     }
 
     /**
@@ -80,13 +80,14 @@ final class Preflight {
 
     private static void checkState(int pid, List<Reason> reasons) {
         char state = ProcFs.state(pid).orElse('X');
-        if (state == 'T' || state == 't') {
+        if (state == 'T') {
             reasons.add(Finding.STOPPED.blocker(
-                    "process " + pid + " is stopped by a signal or a debugger; resume it first"));
+                    "process " + pid + " is stopped by a signal; resume it with `kill -CONT` or `fg`"));
         }
         String tracer = ProcFs.status(pid, "TracerPid").orElse("0");
         if (!tracer.equals("0")) {
-            reasons.add(Finding.TRACED.blocker("process " + pid + " is traced by process " + tracer));
+            reasons.add(
+                    Finding.TRACED.blocker("process " + pid + " is traced by process " + tracer + "; end the tracing"));
         }
         if (ProcFs.status(pid, "Seccomp").orElse("0").equals("2")) {
             reasons.add(Finding.OWN_FILTER.blocker("process " + pid + " has its own seccomp filter"));
@@ -127,19 +128,14 @@ final class Preflight {
         SharedMemory.findBlocker(pid, mappings, frozen).ifPresent(reasons::add);
     }
 
-    private static Optional<Reason> writtenFileBlocker(int pid, List<Vma> mappings) {
-        try {
-            ReadLeases.acquire(pid, mappings).close();
-            return Optional.empty();
-        } catch (ReadLeases.FileOpenForWriting e) {
-            return Optional.of(writtenFileBlocker(e));
-        }
-    }
-
     /** Returns the blocker for a mapped file that is open for writing. */
     static Reason writtenFileBlocker(ReadLeases.FileOpenForWriting e) {
-        return Finding.WRITTEN_FILE.blocker(
-                e.getMessage() + " is mapped and open for writing; on another node, the process would not see changes");
+        return writtenFileBlocker(String.valueOf(e.getMessage()));
+    }
+
+    private static Reason writtenFileBlocker(String path) {
+        return Finding.WRITTEN_FILE.blocker(path + " is mapped and open for writing; on another node, the process would"
+                + " not see changes; move it after the file is closed");
     }
 
     /**
@@ -154,29 +150,36 @@ final class Preflight {
                 .findFirst();
     }
 
+    /** The text names no address, so that all mappings with one cause have equal blockers. */
     private static Optional<Reason> mappingBlocker(Vma v) {
-        String where = " at 0x" + Long.toHexString(v.start());
         if (v.path().contains("[io_uring]")) {
-            return Optional.of(Finding.IO_URING.blocker("an io_uring ring is mapped" + where));
+            return Optional.of(ioUringBlocker());
         }
         if (v.path().startsWith("/anon_hugepage")) {
-            return Optional.of(Finding.HUGE_PAGES.blocker("explicit huge pages are mapped" + where));
+            return Optional.of(
+                    Finding.HUGE_PAGES.blocker("explicit huge pages are mapped; use transparent huge pages"));
         }
         if (v.path().startsWith("/dev/") && !v.sharedMemory() && !v.path().startsWith("/dev/shm/")) {
-            return Optional.of(Finding.DEVICE.blocker("the device " + v.path() + " is mapped" + where));
+            return Optional.of(Finding.DEVICE.blocker("the device " + v.path() + " is mapped"));
         }
         if (!v.shared() || v.kernelOwned() || v.sharedMemory() || v.mailbox() || !v.writable()) {
             return Optional.empty();
         }
         if (v.path().startsWith("/SYSV")) {
-            return Optional.of(Finding.SHARED_MAPPING.blocker("System V shared memory" + where + " cannot move"));
+            return Optional.of(Finding.SHARED_MAPPING.blocker("System V shared memory cannot move"));
         }
         if (v.path().startsWith(SEMAPHORES)) {
-            return Optional.of(Finding.SHARED_MAPPING.blocker("the process shares semaphores with others" + where
-                    + ", as Python's process pools do; use a thread pool, or start the workers as separate programs"));
+            return Optional.of(SharedMemory.semaphoreBlocker());
         }
-        return Optional.of(Finding.SHARED_MAPPING.blocker("a writable shared mapping of " + v.path() + where
-                + " cannot move, because changes would not reach the file"));
+        return Optional.of(
+                Finding.SHARED_MAPPING.blocker(
+                        "a writable shared mapping of " + v.path()
+                                + " cannot move, because changes would not reach the file; let the program read and write the file instead"));
+    }
+
+    private static Reason ioUringBlocker() {
+        return Finding.IO_URING.blocker("the process uses io_uring; turn it off in the program, for Julia and Node.js"
+                + " by starting them with UV_USE_IO_URING=0");
     }
 
     /** Returns one blocker for each descriptor that forbids a move. */
@@ -184,8 +187,10 @@ final class Preflight {
         List<Reason> reasons = new ArrayList<>();
         descriptors.special().forEach((fd, kind) -> {
             switch (kind) {
-                case IO_URING -> reasons.add(Finding.IO_URING.blocker("descriptor " + fd + " is an io_uring"));
-                case USERFAULTFD -> reasons.add(Finding.USERFAULTFD.blocker("descriptor " + fd + " is a userfaultfd"));
+                case IO_URING -> reasons.add(ioUringBlocker());
+                case USERFAULTFD ->
+                    reasons.add(
+                            Finding.USERFAULTFD.blocker("the process handles its own page faults with a userfaultfd"));
                 case SIGNALFD, INOTIFY -> {}
             }
         });

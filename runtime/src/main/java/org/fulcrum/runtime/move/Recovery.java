@@ -173,7 +173,7 @@ final class Recovery {
             switch (Takeover.of(entry.kind(), true)) {
                 case FORGET, KEEP -> {}
                 case RESTORE -> {
-                    HomeProcess.restore(entry.image(), journal.crashRecord(process, entry.epoch()));
+                    HomeProcess.restore(process.pid(), entry.image(), journal.crashRecord(process, entry.epoch()));
                     mailboxes.unseal(process.key(), process.uid()); // after an interrupted move away from home
                     mailboxes.showMailbox(process.key(), process.uid()); // after a move home that was already committed
                     LOG.warn(LogEvent.PROGRAM_RECOVERED, "{}: move interrupted; continuing at home", process.key());
@@ -191,7 +191,7 @@ final class Recovery {
      */
     private void reattach(ManagedProcess process, Journal.Entry entry, Journal.AwayLocation location)
             throws IOException {
-        Deputy deputy = HomeProcess.recover(entry.image(), location.stage());
+        Deputy deputy = HomeProcess.recover(process.pid(), entry.image(), location.stage());
         HostLink link;
         Wire.Reattached host;
         try {

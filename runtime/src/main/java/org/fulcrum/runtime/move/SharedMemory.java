@@ -3,12 +3,14 @@ package org.fulcrum.runtime.move;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.SeccompFilter;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.linux.MemoryDescriptors;
@@ -32,11 +34,62 @@ final class SharedMemory {
      */
     static Optional<Reason> findBlocker(int pid, List<Vma> mappings, boolean frozen) {
         Set<Long> examined = new HashSet<>();
-        return mappings.stream()
+        List<Vma> objects = mappings.stream()
                 .filter(v -> v.sharedMemory() && !v.javaCounters() && examined.add(v.inode()))
-                .flatMap(v -> accessBlocker(pid, v, frozen ? mappings : List.of()).stream())
-                .findFirst()
+                .toList();
+        if (objects.isEmpty()) {
+            return Optional.empty();
+        }
+        return nameBlocker(pid, objects)
+                .or(() -> mappingBlocker(pid, objects))
+                .or(() -> objects.stream()
+                        .filter(Vma::memfd)
+                        .flatMap(v -> descriptorBlocker(pid, v, frozen ? mappings : List.of()).stream())
+                        .findFirst())
                 .or(() -> sealBlocker(mappings));
+    }
+
+    /** Returns the blocker for semaphores that other processes can use. */
+    static Reason semaphoreBlocker() {
+        return blocker("the process shares semaphores with others, as Python's process pools do; use a thread pool, or"
+                + " start the workers as separate programs");
+    }
+
+    /** Returns a blocker if a semaphore still has a name, under which another process can open it. */
+    private static Optional<Reason> nameBlocker(int pid, List<Vma> objects) {
+        Set<Long> inodes =
+                objects.stream().filter(Vma::semaphore).map(Vma::inode).collect(Collectors.toSet());
+        if (inodes.isEmpty()) {
+            return Optional.empty();
+        }
+        try (DirectoryStream<Path> names =
+                Files.newDirectoryStream(Path.of("/proc/" + pid + "/root/dev/shm"), "sem.*")) {
+            for (Path name : names) {
+                if (inodes.contains(inode(name))) {
+                    return Optional.of(semaphoreBlocker());
+                }
+            }
+            return Optional.empty();
+        } catch (IOException unknown) {
+            return Optional.of(semaphoreBlocker());
+        }
+    }
+
+    private static long inode(Path file) {
+        try {
+            return (Long) Files.getAttribute(file, "unix:ino", LinkOption.NOFOLLOW_LINKS);
+        } catch (IOException deleted) {
+            return 0;
+        }
+    }
+
+    /** Returns a blocker if another process has mapped one of the objects. Reads the mappings of each process once. */
+    private static Optional<Reason> mappingBlocker(int pid, List<Vma> objects) {
+        return findProcess(other -> other != pid && firstMapped(other, objects).isPresent())
+                .flatMap(other -> firstMapped(other, objects)
+                        .map(v -> v.semaphore()
+                                ? semaphoreBlocker()
+                                : blocker("memory" + atAddress(v) + " is shared with process " + other)));
     }
 
     /**
@@ -51,15 +104,10 @@ final class SharedMemory {
     }
 
     /**
-     * Returns a blocker if another process can access the memory, or if descriptors of this process forbid the move.
-     * {@code mappings} is empty unless the process is frozen.
+     * Returns a blocker if another process has a descriptor for the memory, or if descriptors of this process forbid
+     * the move. {@code mappings} is empty unless the process is frozen.
      */
-    private static Optional<Reason> accessBlocker(int pid, Vma v, List<Vma> mappings) {
-        Optional<Reason> mapped = findProcess(other -> other != pid && maps(other, v))
-                .map(other -> blocker("memory" + atAddress(v) + " is shared with process " + other));
-        if (mapped.isPresent() || !v.memfd()) {
-            return mapped;
-        }
+    private static Optional<Reason> descriptorBlocker(int pid, Vma v, List<Vma> mappings) {
         return findProcess(holder -> holder != pid
                         && !MemoryDescriptors.of(holder, List.of(v)).isEmpty())
                 .map(holder -> blocker("process " + holder + " can access the memory" + atAddress(v)
@@ -115,14 +163,17 @@ final class SharedMemory {
     }
 
     private static boolean isSameMemory(Vma a, Vma b) {
-        return a.sharedMemory() && a.inode() == b.inode() && a.device().equals(b.device());
+        return a.inode() == b.inode() && a.device().equals(b.device());
     }
 
-    private static boolean maps(int pid, Vma memory) {
+    private static Optional<Vma> firstMapped(int pid, List<Vma> objects) {
         try {
-            return ProcFs.mappings(pid).stream().anyMatch(v -> isSameMemory(v, memory));
+            return ProcFs.mappings(pid).stream()
+                    .filter(Vma::shared)
+                    .flatMap(v -> objects.stream().filter(object -> isSameMemory(v, object)))
+                    .findFirst();
         } catch (IOException gone) {
-            return false;
+            return Optional.empty();
         }
     }
 }

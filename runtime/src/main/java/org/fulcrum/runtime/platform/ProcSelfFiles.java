@@ -57,6 +57,11 @@ public final class ProcSelfFiles {
         return PROVIDED_BY_HOST.contains(name(path));
     }
 
+    /** Returns whether a file that describes the deputy is its memory. */
+    public static boolean isMemory(String path) {
+        return name(path).equals("mem");
+    }
+
     /** Returns the thread id in the path of a file below /proc/PID/task. 0 if the file describes the whole process. */
     public static int tid(String path) {
         String[] names = path.split("/");

@@ -88,12 +88,21 @@ public record Vma(
     }
 
     /**
-     * Returns whether this is shared memory and not a file of the program. There are three kinds, and all are sent as
+     * Returns whether this is shared memory and not a file of the program. There are four kinds, and all are sent as
      * memory. The first is anonymous memory that child processes share, which the kernel shows as a deleted file. The
-     * second is memory of memfd_create(2). The third is the file with the counters of a Java virtual machine.
+     * second is memory of memfd_create(2). The third is the file with the counters of a Java virtual machine. The
+     * fourth is a semaphore.
      */
     public boolean sharedMemory() {
-        return shared && (path.equals("/dev/zero (deleted)") || memfd() || javaCounters());
+        return shared && (path.equals("/dev/zero (deleted)") || memfd() || javaCounters() || semaphore());
+    }
+
+    /**
+     * Returns whether this is a semaphore that the process or an ancestor has created with sem_open(3). The C library
+     * maps it under a temporary name, so it appears as deleted even while it has its real name.
+     */
+    public boolean semaphore() {
+        return shared && path.startsWith("/dev/shm/sem.") && deleted();
     }
 
     /** Returns whether this is memory of memfd_create(2). */

@@ -117,6 +117,9 @@ public final class Frames {
     /** Host to home: the connection for the pages is open. */
     public static final int PAGES_CONNECTED = 57;
 
+    /** Host to home: the mappings of the body, after the program has unmapped a file. */
+    public static final int MAPPINGS = 58;
+
     /** Purpose of a connection: control and calls of one hosted process. */
     public static final int PURPOSE_HOST = 1;
 

@@ -7,7 +7,9 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.platform.BodyLayout;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.security.Identity;
 
 /**
@@ -84,6 +86,8 @@ public final class Wire {
      *
      * @param home name of the home node
      * @param pid pid of the process at home
+     * @param innerPid pid that the program sees; differs from {@code pid} in a PID namespace
+     * @param nice lowest nice value of the threads if it is above 0, and otherwise 0
      * @param uid user id of the process
      * @param gid group id of the process
      * @param monotonicNanos CLOCK_MONOTONIC at home when this record was created, in nanoseconds
@@ -92,11 +96,14 @@ public final class Wire {
      * @param epoch epoch of the new body if the move succeeds
      * @param files files that the process maps
      * @param vdso content of the vDSO, the code that the home node's kernel maps into every process
+     * @param processors mask of the home node's processors
      * @param source node that will send the pages
      */
     public record Prepare(
             String home,
             int pid,
+            int innerPid,
+            int nice,
             int uid,
             int gid,
             long monotonicNanos,
@@ -105,6 +112,7 @@ public final class Wire {
             long epoch,
             List<FileIdentity> files,
             byte[] vdso,
+            byte[] processors,
             Identity source) {
         /** Copies the list. */
         public Prepare {
@@ -116,6 +124,8 @@ public final class Wire {
     public static byte[] prepare(Prepare p) {
         FrameWriter w = writer().putString(p.home())
                 .putInt(p.pid())
+                .putInt(p.innerPid())
+                .putInt(p.nice())
                 .putInt(p.uid())
                 .putInt(p.gid())
                 .putLong(p.monotonicNanos())
@@ -125,6 +135,7 @@ public final class Wire {
                 .putInt(p.files().size());
         p.files().forEach(f -> put(w, f));
         return w.putBytes(p.vdso())
+                .putBytes(p.processors())
                 .putString(p.source().site())
                 .putString(p.source().name())
                 .payload();
@@ -134,6 +145,8 @@ public final class Wire {
     public static Prepare prepare(FrameReader r) throws FrameException {
         String home = r.string(MAX_TEXT_BYTES);
         int pid = r.int32();
+        int innerPid = r.int32();
+        int nice = r.int32();
         int uid = r.int32();
         int gid = r.int32();
         long monotonic = r.int64();
@@ -145,8 +158,36 @@ public final class Wire {
             files.add(fileIdentity(r));
         }
         byte[] vdso = r.bytes(MAX_BLOCK_BYTES);
+        byte[] processors = r.bytes(MAX_BLOCK_BYTES);
         Identity source = Identity.node(r.string(MAX_TEXT_BYTES), r.string(MAX_TEXT_BYTES));
-        return new Prepare(home, pid, uid, gid, monotonic, boot, rawLead, epoch, files, vdso, source);
+        return new Prepare(
+                home, pid, innerPid, nice, uid, gid, monotonic, boot, rawLead, epoch, files, vdso, processors, source);
+    }
+
+    /** Encodes the mappings of a running body. */
+    public static byte[] layout(BodyLayout layout) {
+        FrameWriter w = writer().putInt(layout.mappings().size());
+        layout.mappings()
+                .forEach(v -> w.putLong(v.start())
+                        .putLong(v.end())
+                        .putU8(v.protection())
+                        .putString(v.path()));
+        w.putInt(layout.unfinished().size());
+        layout.unfinished().forEach(range -> w.putLong(range.start()).putLong(range.end()));
+        return w.payload();
+    }
+
+    /** Decodes the mappings of a running body. */
+    public static BodyLayout layout(FrameReader r) throws FrameException {
+        List<Vma> mappings = new ArrayList<>();
+        for (int i = count(r, 2 * Long.BYTES); i > 0; i--) {
+            mappings.add(new Vma(r.int64(), r.int64(), r.u8(), false, 0, "", 0, r.string(MAX_TEXT_BYTES)));
+        }
+        List<BodyLayout.Range> unfinished = new ArrayList<>();
+        for (int i = count(r, 2 * Long.BYTES); i > 0; i--) {
+            unfinished.add(new BodyLayout.Range(r.int64(), r.int64()));
+        }
+        return new BodyLayout(mappings, unfinished);
     }
 
     /**

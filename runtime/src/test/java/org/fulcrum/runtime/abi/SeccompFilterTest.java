@@ -15,7 +15,7 @@ class SeccompFilterTest {
     private static final long KILL = 0x8000_0000L;
     private static final int X86_64 = 0xC000_003E;
     private static final int PID = 4711;
-    private static final int SCHED_GETAFFINITY = 204;
+    private static final int SCHED_GETSCHEDULER = 145;
     private static final long PARASITE = 0x100_0000_0000L;
     private static final long AFTER_LOCAL_CALL = 0x7f00_8000_0bf5L;
 
@@ -90,9 +90,9 @@ class SeccompFilterTest {
         int slack = 29;
         assertEquals(NOTIFY, call(Nr.PRCTL, name, 0, 0, 0, 0, 0));
         assertEquals(ALLOW, call(Nr.PRCTL, slack, 0, 0, 0, 0, 0));
-        assertEquals(ALLOW, call(SCHED_GETAFFINITY, 0, 0, 0, 0, 0, 0), "0 stands for the caller");
-        assertEquals(ALLOW, call(SCHED_GETAFFINITY, PID, 0, 0, 0, 0, 0));
-        assertEquals(NOTIFY, call(SCHED_GETAFFINITY, PID + 1, 0, 0, 0, 0, 0));
+        assertEquals(ALLOW, call(SCHED_GETSCHEDULER, 0, 0, 0, 0, 0, 0), "0 stands for the caller");
+        assertEquals(ALLOW, call(SCHED_GETSCHEDULER, PID, 0, 0, 0, 0, 0));
+        assertEquals(NOTIFY, call(SCHED_GETSCHEDULER, PID + 1, 0, 0, 0, 0, 0));
         assertEquals(NOTIFY, call(Nr.KILL, 0, 15, 0, 0, 0, 0), "the process group is at home");
     }
 

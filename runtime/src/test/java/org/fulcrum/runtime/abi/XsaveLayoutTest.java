@@ -2,6 +2,8 @@ package org.fulcrum.runtime.abi;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -58,6 +60,28 @@ class XsaveLayoutTest {
         assertEquals(
                 LEGACY_PARTS | 1 << 2 | 1 << 9,
                 ByteBuffer.wrap(converted).order(ByteOrder.LITTLE_ENDIAN).getLong(USED_PARTS_OFFSET));
+    }
+
+    @Test
+    void registersThatTheLastProcessorLackedBecomeUnused() {
+        byte[] state = new XsaveLayout(WITH_KEYS).toCommonLayout(area(WITH_KEYS, 2696, 7));
+        byte[] current = area(DENSE, 2432, 8);
+        assertTrue(XsaveLayout.hasMoreRegisters(current, state));
+        assertFalse(XsaveLayout.hasMoreRegisters(state, current), "protection keys are not saved on stacks");
+        byte[] converted = new XsaveLayout(DENSE).toProcessorLayout(state, current);
+        assertEquals(
+                LEGACY_PARTS | 1 << 2,
+                ByteBuffer.wrap(converted).order(ByteOrder.LITTLE_ENDIAN).getLong(USED_PARTS_OFFSET));
+    }
+
+    @Test
+    void tilesAreRecognizedAndNeedNoRoomOnStacks() {
+        Map<Integer, Part> withTiles = Map.of(2, new Part(576, 256), 17, new Part(2752, 64), 18, new Part(2816, 8192));
+        byte[] area = area(withTiles, 11_008, 9);
+        assertTrue(XsaveLayout.usesTiles(area));
+        assertFalse(XsaveLayout.usesTiles(area(DENSE, 2432, 10)));
+        assertFalse(XsaveLayout.hasMoreRegisters(area, area(WITH_KEYS, 2696, 11)));
+        assertEquals(832, new XsaveLayout(withTiles).bytesWithoutTiles());
     }
 
     @Test

@@ -164,7 +164,7 @@ class BorrowedCallsTest {
                         descriptors,
                         readiness,
                         new SignalfdSignals(deputy, readiness, Map.of()),
-                        new FileServices(hashes, mapping -> false),
+                        new FileServices(hashes, mapping -> false, mappings -> {}),
                         new SettingsWatch(deputy.mirrors().pid()),
                         epoll,
                         new AtomicLong(),

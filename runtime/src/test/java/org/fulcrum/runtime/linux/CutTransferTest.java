@@ -60,7 +60,7 @@ class CutTransferTest {
         });
         frozen.close();
         record.saveUndo(saved.getFirst());
-        HomeProcess.restore(saved.getFirst(), record);
+        HomeProcess.restore(saved.getFirst().pid(), saved.getFirst(), record);
         assertNull(record.undo.get(), "the crash record is not cleared");
         assertEquals(BYTES, writer.finish());
     }
@@ -74,7 +74,7 @@ class CutTransferTest {
         ProcessImage undo = Objects.requireNonNull(record.undo.get());
         frozen.thaw(image, record);
         writer.makeRoomInPipe();
-        HomeProcess.restore(undo, record);
+        HomeProcess.restore(undo.pid(), undo, record);
         assertEquals(BYTES, writer.finish());
     }
 

@@ -70,7 +70,8 @@ class DeputyGuardTest {
             int pid = (int) cat.children().findFirst().orElseThrow().pid();
             ProcessImage image = new ProcessImage(
                     pid, stackEnd(pid), 1, List.of(), List.of(), new byte[0], List.of(), new byte[0], List.of(), "");
-            assertThrows(TraceeEnded.class, () -> HomeProcess.recover(image, DeputyRecovery.Stage.PARKING));
+            assertThrows(
+                    TraceeEnded.class, () -> HomeProcess.recover(image.pid(), image, DeputyRecovery.Stage.PARKING));
             assertEquals("137", cat.inputReader().readLine());
         } finally {
             cat.destroyForcibly();

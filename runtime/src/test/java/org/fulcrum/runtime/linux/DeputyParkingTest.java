@@ -151,7 +151,7 @@ class DeputyParkingTest {
         assertTrue(programDescriptor > deputy.minDescriptor());
         int before = countDescriptors(pid);
         deputy.close();
-        Deputy next = HomeProcess.recover(image, DeputyRecovery.Stage.RETURNING);
+        Deputy next = HomeProcess.recover(image.pid(), image, DeputyRecovery.Stage.RETURNING);
         assertEquals(before, countDescriptors(pid));
         assertEquals(0, next.mirrors().call(next.mirrors().any(), Nr.CLOSE, programDescriptor));
         next.close();
@@ -202,14 +202,14 @@ class DeputyParkingTest {
         Signals.send(pid, SIGUSR2);
         awaitTaken(pid); // the listener takes it, but no runtime is there
         Signals.send(pid, SIGALRM); // stays in the queue until the recovery
-        Deputy next = HomeProcess.recover(image, DeputyRecovery.Stage.PARKED);
+        Deputy next = HomeProcess.recover(image.pid(), image, DeputyRecovery.Stage.PARKED);
         awaitLogged(next);
         SignalLog log = next.mirrors().signalLog();
         assertEquals(List.of("1: 1", "2: 10", "3: 12", "4: 14"), describe(log));
         log.confirm(3);
         assertEquals(List.of("4: 14"), describe(log));
         next.close();
-        Deputy last = HomeProcess.recover(image, DeputyRecovery.Stage.RETURNING);
+        Deputy last = HomeProcess.recover(image.pid(), image, DeputyRecovery.Stage.RETURNING);
         sendAndAwaitLogged(last, SIGHUP);
         assertEquals(List.of("4: 14", "5: 1"), describe(last.mirrors().signalLog()));
         HomeProcess returning = HomeProcess.unpark(last, image);

@@ -80,7 +80,7 @@ public final class Holder implements HomeProcess.CrashRecord {
         try (StreamSocket socket = StreamSocket.connect(InetAddress.getLoopbackAddress(), port, TIMEOUT_MILLIS)) {
             returning.receive(socket, bytes -> {});
         }
-        returning.finishMemory(image);
+        returning.finishMemory();
         returning.resume(image, ProcessUsage.NONE, new HomeProcess.CrashRecord() {
             @Override
             public void saveUndo(ProcessImage undo) {

@@ -103,7 +103,7 @@ class HomeProcessTest {
         assertNotNull(undo, "the capture has saved no crash record");
         frozen.close(); // the tracer ends while all threads are stopped in injected code
         awaitState(pid, 'S');
-        HomeProcess.restore(undo, record);
+        HomeProcess.restore(undo.pid(), undo, record);
         shell.outputWriter().close();
         assertEquals("counted 400000", output.readLine());
         assertEquals(0, shell.waitFor());
@@ -162,7 +162,7 @@ class HomeProcessTest {
             holder.destroyForcibly().waitFor();
             if (Files.exists(record)) {
                 killsDuringMove++;
-                HomeProcess.restore(Holder.readRecord(record), new Holder(record));
+                HomeProcess.restore(Holder.readRecord(record).pid(), Holder.readRecord(record), new Holder(record));
             }
             assertTrue(ProcFs.state(pid).isPresent(), "the program died after kill " + i + ", seed " + SEED);
         }
@@ -202,7 +202,7 @@ class HomeProcessTest {
             }
             if (Files.exists(record)) {
                 deathsDuringHomecoming++;
-                HomeProcess.restore(Holder.readRecord(record), new Holder(record));
+                HomeProcess.restore(Holder.readRecord(record).pid(), Holder.readRecord(record), new Holder(record));
             }
         }
         shell.outputWriter().close();
@@ -234,7 +234,7 @@ class HomeProcessTest {
             }
         }
         awaitCall(pid, Nr.POLL);
-        HomeProcess.restore(Holder.readRecord(record), new Holder(record));
+        HomeProcess.restore(Holder.readRecord(record).pid(), Holder.readRecord(record), new Holder(record));
         shell.outputWriter().close();
         assertEquals("0 wrong", output.readLine());
         assertEquals(0, shell.waitFor());

@@ -17,7 +17,7 @@ public final class NoDeputy {
     public static Deputy ofThisProcess() {
         int pid = Math.toIntExact(ProcessHandle.current().pid());
         Mirrors mirrors = new Mirrors(pid, 0, 1);
-        mirrors.add(new Mirrors.Mirror(MIRROR_TID, 0, -1));
+        mirrors.add(new Mirrors.Mirror(MIRROR_TID, MIRROR_TID, 0, -1));
         return new Deputy(mirrors, -1, 0, 0, Descriptors.pidfd(pid), 0, Map.of());
     }
 }

@@ -18,9 +18,10 @@ class HostImageTest {
     void imageOfAnotherProcessOrScratchRegionIsRefused() throws IOException {
         ProcessImage before = image(4711, 0x1000, 64);
         assertEquals(
-                4711, HostImage.checked(image(4711, 0x1000, 64), before, false).pid());
+                4711,
+                HostImage.checked(4711, image(4711, 0x1000, 64), before, false).pid());
         for (ProcessImage sent : List.of(image(4712, 0x1000, 64), image(4711, 0x2000, 64), image(4711, 0x1000, 65))) {
-            assertThrows(IOException.class, () -> HostImage.checked(sent, before, false));
+            assertThrows(IOException.class, () -> HostImage.checked(4711, sent, before, false));
         }
     }
 }

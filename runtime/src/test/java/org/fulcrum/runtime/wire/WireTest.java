@@ -104,6 +104,8 @@ class WireTest {
         Wire.Prepare request = new Wire.Prepare(
                 "n1",
                 57,
+                2,
+                19,
                 1000,
                 100,
                 123,
@@ -112,6 +114,7 @@ class WireTest {
                 3,
                 List.of(new FileIdentity("/usr/bin/x", 10, "1:2", "ab")),
                 new byte[] {1, 2, 3},
+                new byte[] {15},
                 Identity.node("b", "n3"));
         Wire.Prepare decoded = Wire.prepare(new FrameReader(Wire.prepare(request)));
         assertEquals(request.source(), decoded.source());

@@ -207,7 +207,9 @@ public final class LocalVerbs implements VerbHandler {
                 .map(row -> row.report().cpu())
                 .findFirst()
                 .orElse(CpuFeatures.NONE);
-        CpuFeatures withheld = nodeFeatures.without(CpuBaseline.of(rows).common());
+        // Features of other nodes count too, because the program may load a library while it is there.
+        CpuBaseline baseline = CpuBaseline.of(rows);
+        CpuFeatures withheld = baseline.union().without(baseline.common());
         return cpu.equals(Optional.of("native"))
                 ? List.of()
                 : PortableEnvironment.variables(ProcFs.environment(pid), nodeFeatures, withheld, numPy);

@@ -45,10 +45,9 @@ final class NumPyVariable {
      *
      * @param version 100 * major + minor; 0 if the version is unknown
      */
-    static Map<String, String> of(Map<String, String> present, CpuFeatures node, CpuFeatures usable, int version) {
-        List<String> withheld = names(node);
-        withheld.removeAll(names(usable));
-        if (withheld.isEmpty() && node.level().equals(usable.level()) && !withholdsHalfFloats(node, usable)
+    static Map<String, String> of(Map<String, String> present, CpuFeatures node, CpuFeatures withheld, int version) {
+        CpuFeatures usable = node.without(withheld);
+        if (withheld.all().stream().noneMatch(f -> f.level() > 0 || f.word().startsWith("avx512"))
                 || present.containsKey(DISABLE)
                 || present.containsKey(ENABLE)) {
             return Map.of();
@@ -57,15 +56,12 @@ final class NumPyVariable {
             return Map.of(ENABLE, NO_NAMES);
         }
         if (version < FIRST_VERSION_WITH_ENABLE) {
-            return Map.of(DISABLE, String.join(",", withheld));
+            List<String> disabled = names(node);
+            disabled.removeAll(names(usable));
+            return Map.of(DISABLE, String.join(",", disabled));
         }
         List<String> allowed = version < FIRST_VERSION_WITH_LEVELS ? names(usable) : levels(usable);
         return Map.of(ENABLE, String.join(",", allowed) + NO_NAMES);
-    }
-
-    /** Only some builds of NumPy know a name for this feature, so it is never in the list of allowed names. */
-    private static boolean withholdsHalfFloats(CpuFeatures node, CpuFeatures usable) {
-        return node.without(usable).words().contains("avx512_fp16");
     }
 
     private static List<String> names(CpuFeatures features) {

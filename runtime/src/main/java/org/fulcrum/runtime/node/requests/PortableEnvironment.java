@@ -48,7 +48,7 @@ final class PortableEnvironment {
             added.put("OPENBLAS_CORETYPE", openBlasCore(usable));
             added.put("MKL_ENABLE_INSTRUCTIONS", mklInstructions(usable));
         }
-        added.putAll(NumPyVariable.of(present, nodeFeatures, usable, numPyVersion));
+        added.putAll(NumPyVariable.of(present, nodeFeatures, withheld, numPyVersion));
         added.put("OPENSSL_ia32cap", openSslMask(withheld));
         return added.entrySet().stream()
                 .filter(e -> !e.getValue().isEmpty())

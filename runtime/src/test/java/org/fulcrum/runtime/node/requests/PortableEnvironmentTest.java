@@ -35,15 +35,15 @@ class PortableEnvironmentTest {
 
     @Test
     void eachNumPyGetsOnlyNamesThatItKnows() {
-        CpuFeatures withoutAvx2 = NODE_FEATURES.without(CpuFeatures.of(List.of("avx2")));
+        CpuFeatures avx2 = CpuFeatures.of(List.of("avx2"));
         String enable = "NPY_ENABLE_CPU_FEATURES";
         assertEquals(
                 Map.of(enable, "SSSE3,SSE41,POPCNT,SSE42,AVX,F16C,FMA3,"),
-                NumPyVariable.of(Map.of(), NODE_FEATURES, withoutAvx2, 126));
-        CpuFeatures withAvx512 = NODE_FEATURES.or(CpuFeatures.of(List.of("avx512f")));
-        assertEquals(Map.of(enable, "X86_V3,"), NumPyVariable.of(Map.of(), withAvx512, NODE_FEATURES, 204));
-        assertEquals(Map.of(enable, ","), NumPyVariable.of(Map.of(), withAvx512, NODE_FEATURES, 0));
-        assertEquals(Map.of(), NumPyVariable.of(Map.of(enable, "AVX"), withAvx512, NODE_FEATURES, 124));
+                NumPyVariable.of(Map.of(), NODE_FEATURES, avx2, 126));
+        CpuFeatures avx512 = CpuFeatures.of(List.of("avx512f"));
+        assertEquals(Map.of(enable, "X86_V3,"), NumPyVariable.of(Map.of(), NODE_FEATURES, avx512, 204));
+        assertEquals(Map.of(enable, ","), NumPyVariable.of(Map.of(), NODE_FEATURES, avx512, 0));
+        assertEquals(Map.of(), NumPyVariable.of(Map.of(enable, "AVX"), NODE_FEATURES, avx512, 124));
     }
 
     @Test

@@ -1,0 +1,27 @@
+package org.fulcrum.runtime.guest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Chooses the parent group for a guest with a nice value. */
+class GuestGroupsTest {
+    @Test
+    void niceGuestLeavesTheNodesGroupOnlyIfThatHasAWeightAndNoLimit(@TempDir Path root) throws IOException {
+        Path service = Files.createDirectories(root.resolve("system.slice/fulcrum.service"));
+        List<Path> groups = List.of(service, root.resolve("system.slice"), root);
+        Files.writeString(root.resolve("cgroup.subtree_control"), "cpuset memory pids\n");
+        assertEquals(Optional.empty(), GuestGroups.rootForWeights(groups));
+        Files.writeString(root.resolve("cgroup.subtree_control"), "cpu memory pids\n");
+        Files.writeString(service.resolve("cpu.max"), "max 100000\n");
+        assertEquals(Optional.of(root), GuestGroups.rootForWeights(groups));
+        Files.writeString(root.resolve("system.slice/memory.max"), "1073741824\n");
+        assertEquals(Optional.empty(), GuestGroups.rootForWeights(groups));
+    }
+}
