@@ -21,6 +21,7 @@
 
 #define NR_close 3
 #define NR_poll 7
+#define NR_munmap 11
 #define NR_nanosleep 35
 #define NR_getpid 39
 #define NR_recvfrom 45
@@ -124,6 +125,22 @@ static inline long requeue(struct parasite_queue *queue)
     return 0;
 }
 
+/*
+ * Uses a tile of AMX once, so that the kernel enlarges the thread's buffer for registers. The configuration has palette 1
+ * in byte 0, the bytes per row of tile 0 in byte 16, and its number of rows in byte 48 (Intel's manual, LDTILECFG).
+ */
+static inline long use_tiles(void)
+{
+    volatile long configuration[8];
+    for (int i = 0; i < 8; i++)
+        configuration[i] = 0;
+    configuration[0] = 1;
+    configuration[2] = 64;
+    configuration[6] = 1;
+    __asm__ volatile("ldtilecfg (%0)\n\ttilezero %%tmm0\n\ttilerelease" : : "r"(configuration) : "memory");
+    return 0;
+}
+
 /* Executes the calls one after the other. Stops at the first call that fails, unless the call may fail. */
 __attribute__((used)) void parasite_batch(struct parasite_batch *batch)
 {
@@ -131,6 +148,8 @@ __attribute__((used)) void parasite_batch(struct parasite_batch *batch)
         struct parasite_step *step = &batch->steps[batch->done];
         if (step->call.nr == PARASITE_REQUEUE)
             step->result = requeue((struct parasite_queue *)step->call.args[0]);
+        else if (step->call.nr == PARASITE_USE_TILES)
+            step->result = use_tiles();
         else
             step->result = execute(&step->call);
         if (step->result < 0 && step->result > -4096 && !step->may_fail)
@@ -168,6 +187,14 @@ __attribute__((used, noreturn)) void parasite_serve(struct parasite_control *con
     }
 }
 
+static inline void unmap_if_requested(struct parasite_control *control)
+{
+    if (control->unmap_bytes != 0) {
+        call6(NR_munmap, control->unmap_address, control->unmap_bytes, 0, 0, 0, 0);
+        control->unmap_bytes = 0;
+    }
+}
+
 /*
  * Sends data to the runtime. The runtime uses a signal to make a listener check its control block. If this signal
  * interrupts the call, the call is repeated.
@@ -175,9 +202,10 @@ __attribute__((used, noreturn)) void parasite_serve(struct parasite_control *con
 static inline long send_to_runtime(struct parasite_control *control, const void *data, long bytes)
 {
     long sent;
-    do
+    do {
+        unmap_if_requested(control);
         sent = call6(NR_sendto, control->socket, (long)data, bytes, MSG_NOSIGNAL, 0, 0);
-    while (sent == -EINTR);
+    } while (sent == -EINTR);
     return sent;
 }
 
@@ -185,6 +213,7 @@ __attribute__((used, noreturn)) void parasite_listen(struct parasite_control *co
 {
     struct parasite_log *log = control->log;
     for (;;) {
+        unmap_if_requested(control);
         if (control->stop) {
             send_to_runtime(control, control, 1);
             call6(NR_exit, 0, 0, 0, 0, 0, 0);

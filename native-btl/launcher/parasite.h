@@ -8,6 +8,7 @@
 
 #define PARASITE_SPAWN (-1)
 #define PARASITE_REQUEUE (-2)
+#define PARASITE_USE_TILES (-3)
 #define PARASITE_SIGINFO_BYTES 128
 /*
  * Time that a process without a runtime waits for a new runtime. Then the process is killed. The runtime finds this
@@ -75,6 +76,9 @@ struct parasite_control {
     volatile long done;    /* sequence number of the latest call that has ended */
     volatile long result;  /* result of the latest call that has ended */
     struct parasite_log *log; /* used only by the listener */
+    /* A range that the listener must unmap. The listener then sets unmap_bytes to 0. */
+    volatile long unmap_address;
+    volatile long unmap_bytes;
 };
 
 struct parasite_request {

@@ -1,5 +1,6 @@
 package org.fulcrum.lab;
 
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,43 @@ class FileLocksTest {
                     assert not is_free(path)
                     libc.munmap(address, SIZE)
                     assert is_free(path)
+                move("n1")
+                """);
+    }
+
+    @SecondTier
+    @Test
+    void otherProcessGetsTheLockWhileTheProgramWaitsForIt() throws Exception {
+        SelfMovingScript.run(lab, HELPERS + """
+                address = locked_mapping("/tmp/awaited")
+                reader, writer = os.pipe()
+                if os.fork() == 0:
+                    libc.munmap(address, SIZE)
+                    fcntl.flock(os.open("/tmp/awaited", os.O_RDONLY), fcntl.LOCK_EX)
+                    os._exit(0)
+                os.close(writer)
+                move("n2")
+                libc.munmap(address, SIZE)
+                assert select.select([reader], [], [], 30)[0]
+                move("n1")
+                """);
+    }
+
+    @SecondTier
+    @Test
+    void deletedFileLosesItsSpaceWhenItIsUnmapped() throws Exception {
+        SelfMovingScript.run(lab, HELPERS + """
+                used = lambda: os.statvfs("/dev/shm").f_blocks - os.statvfs("/dev/shm").f_bfree
+                first, second = (locked_mapping("/dev/shm/" + name, mmap.MAP_SHARED) for name in ("first", "second"))
+                os.unlink("/dev/shm/first")
+                move("n2")
+                os.unlink("/dev/shm/second")
+                both = used()
+                libc.munmap(first, SIZE)
+                move("n3")
+                assert used() == both - SIZE // 4096
+                libc.munmap(second, SIZE)
+                assert used() == both - 2 * SIZE // 4096
                 move("n1")
                 """);
     }

@@ -87,10 +87,9 @@ final class CallService implements AutoCloseable {
 
     /** Removes the files from the deputy that the body has unmapped. */
     void unmapUnusedFiles(BodyLayout body) {
-        Mirror mirror = mirrorCalls.idleMirror();
-        if (!mirrorCalls.busy()) {
-            mappedFiles.unmapUnused(body, v -> deputy.mirrors().call(mirror, Nr.MUNMAP, v.start(), v.length()));
-        }
+        mappedFiles.unmapUnused(
+                body,
+                v -> deputy.mirrors().controlBlocks().unmapByListener(deputy.listenerSlot(), deputy.listenerTid(), v));
     }
 
     /** Returns the calls that mirrors are executing. */

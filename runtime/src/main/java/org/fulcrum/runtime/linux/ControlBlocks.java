@@ -3,7 +3,9 @@ package org.fulcrum.runtime.linux;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.platform.Vma;
 
 /**
  * The control blocks of a deputy's threads. The scratch region, the runtime's memory in the deputy, contains a slot for
@@ -11,13 +13,16 @@ import org.fulcrum.runtime.abi.ParasiteLayout;
  * listener in the slot. Only one thread may use an instance.
  */
 public final class ControlBlocks {
-    private static final int CONTROL_BYTES = 56;
+    private static final int CONTROL_BYTES = 72;
     private static final int CONTROL_SIGNALS = 8;
     private static final int CONTROL_STOP = 16;
     private static final int CONTROL_STARTED = 24;
     private static final int CONTROL_DONE = 32;
     private static final int CONTROL_RESULT = 40;
     private static final int CONTROL_LOG = 48;
+    private static final int CONTROL_UNMAP_ADDRESS = 56;
+    private static final int CONTROL_UNMAP_BYTES = 64;
+    private static final long UNMAP_POLL_NANOS = 50_000;
 
     private final int pid;
     private final long scratch;
@@ -71,8 +76,7 @@ public final class ControlBlocks {
 
     /** Changes the socket of the mirror in a slot. The record of the mirror's last call stays. */
     void writeSocket(int slot, int socket) {
-        ByteBuffer value = ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(socket);
-        memory.write(pid, address(slot), value.array());
+        writeLong(address(slot), socket);
         socketDescriptors[slot] = socket;
     }
 
@@ -81,15 +85,39 @@ public final class ControlBlocks {
      * signal, so this method sends it a cancel signal.
      */
     public void listenFor(int slot, int listenerTid, long signals) {
-        ByteBuffer value = ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(signals);
-        memory.write(pid, address(slot) + CONTROL_SIGNALS, value.array());
+        writeLong(address(slot) + CONTROL_SIGNALS, signals);
         Signals.cancel(pid, listenerTid);
+    }
+
+    /**
+     * Makes the listener in a slot remove a mapping, and waits until it has done so. No mirror can do this, because all
+     * of them may wait in calls.
+     */
+    public void unmapByListener(int slot, int listenerTid, Vma mapping) {
+        long bytesAddress = address(slot) + CONTROL_UNMAP_BYTES;
+        writeLong(address(slot) + CONTROL_UNMAP_ADDRESS, mapping.start());
+        writeLong(bytesAddress, mapping.length());
+        while (ByteBuffer.wrap(memory.read(pid, bytesAddress, Long.BYTES)).getLong() != 0) {
+            if ((ProcFs.statusMask(listenerTid, "SigPnd") & Signals.bit(Signals.CANCEL)) == 0) {
+                Signals.cancel(pid, listenerTid); // again and again, because the listener may be about to sleep
+            }
+            LockSupport.parkNanos(UNMAP_POLL_NANOS);
+        }
+    }
+
+    private void writeLong(long address, long value) {
+        memory.write(
+                pid,
+                address,
+                ByteBuffer.allocate(Long.BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putLong(value)
+                        .array());
     }
 
     /** Asks the listener in a slot to end. */
     void stopListener(int slot) {
-        ByteBuffer one = ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(1);
-        memory.write(pid, address(slot) + CONTROL_STOP, one.array());
+        writeLong(address(slot) + CONTROL_STOP, 1);
     }
 
     /**

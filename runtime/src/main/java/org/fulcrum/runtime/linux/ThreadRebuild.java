@@ -131,6 +131,7 @@ final class ThreadRebuild {
             restoreSequence(t, steps);
             payload.write();
             process.batch(t.tid(), steps);
+            MatrixTiles.prepare(process, t);
             Scheduling.apply(process.hostTid(t.tid()), t.scheduling());
         }
         process.batch(
