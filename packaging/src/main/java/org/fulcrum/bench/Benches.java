@@ -45,6 +45,10 @@ final class Benches {
     static final List<NamedBench> WITH_OWN_FILES = List.of(
             new NamedBench("commands", "time of the installed commands", nodes -> CommandBench.measure()),
             new NamedBench(
+                    "full",
+                    "drains, memory and CPU at rest with 256 and with 1,024 guests; takes 7 minutes",
+                    nodes -> FullNodeBench.measure()),
+            new NamedBench(
                     "console",
                     "the console's window with 1,000 nodes and 20,000 programs",
                     nodes -> ConsoleBench.measure()),

@@ -4,8 +4,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +11,6 @@ import java.util.function.Predicate;
 import org.fulcrum.bench.Alternation.Turn;
 import org.fulcrum.bench.Measurement.Goal;
 import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
 
 /**
  * The benches that share one lab of two nodes. Each bench passes its turn after a sample, while its programs are idle.
@@ -30,7 +27,7 @@ final class NodeBenches {
     private static final int STREAM_PORT = 6100;
     private static final int BLOCKS_PORT = 6200;
     private static final long RAW_BYTES = 128L << 20;
-    private static final int WARM_UP_SECONDS = 60;
+
     private static final List<Integer> MESSAGE_SIZES = List.of(1, 1 << 20);
     private static final double SECONDS_PER_MESSAGE_SIZE = 0.3;
 
@@ -61,18 +58,18 @@ final class NodeBenches {
     /** Measures the memory and the CPU time that an idle node uses. */
     List<Measurement> idle() throws IOException, InterruptedException {
         awaitWarmUp();
-        int pid = runtimePid();
+        RuntimeUsage runtime = new RuntimeUsage(lab, HOME);
         double[] percent = new double[3];
         for (int i = 0; i < percent.length; i++) {
-            double before = Probe.cpuSeconds(pid);
+            double before = runtime.cpuSeconds();
             long start = System.nanoTime();
             turn.pass(); // two idle labs are measured at the same time
             Thread.sleep(Duration.ofSeconds(effort.idleSeconds()).minusNanos(System.nanoTime() - start));
-            percent[i] = (Probe.cpuSeconds(pid) - before) / ((System.nanoTime() - start) / 1e9) * 100;
+            percent[i] = (runtime.cpuSeconds() - before) / ((System.nanoTime() - start) / 1e9) * 100;
         }
         return List.of(
                 Measurement.withoutBaseline(
-                        "node at rest, resident", "MB", new Samples(residentBytes(pid) / 1e6), Goal.atMost(150)),
+                        "node at rest, resident", "MB", new Samples(runtime.residentBytes() / 1e6), Goal.atMost(150)),
                 Measurement.withoutBaseline("node at rest, CPU", "% of a core", new Samples(percent), Goal.atMost(1)));
     }
 
@@ -80,12 +77,8 @@ final class NodeBenches {
      * Waits until both runtimes have finished their warm-up, at most 60 s. So the warm-up does not affect the results.
      */
     void awaitWarmUp() throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + WARM_UP_SECONDS * 1_000_000_000L;
         for (String node : List.of(HOME, TARGET)) {
-            Path log = lab.stateDirectory().resolve(node).resolve("runtime.log");
-            while (!Files.readString(log).contains("warm-up") && System.nanoTime() - deadline < 0) {
-                Thread.sleep(100);
-            }
+            new RuntimeUsage(lab, node).awaitWarmUp();
         }
     }
 
@@ -346,28 +339,5 @@ final class NodeBenches {
             }
         }
         throw new AssertionError("no matching entry in " + list);
-    }
-
-    /**
-     * Returns the process id of the home node's runtime, as seen from this machine. The runtime is the java process
-     * among the children of the node's init process.
-     */
-    private int runtimePid() throws IOException {
-        long init = LabNode.initPid(lab, HOME);
-        String children = Files.readString(Path.of("/proc/" + init + "/task/" + init + "/children"));
-        for (String child : children.strip().split(" +", -1)) {
-            if (Files.readString(Path.of("/proc/" + child + "/comm")).strip().equals("java")) {
-                return Integer.parseInt(child);
-            }
-        }
-        throw new IOException("no java process among the children of " + HOME + ": " + children);
-    }
-
-    private static double residentBytes(int pid) throws IOException {
-        return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
-                .mapToDouble(line -> Double.parseDouble(line.replaceAll("[^0-9]", "")) * 1024)
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -39,7 +39,9 @@ final class SealedPages {
 
     /** Returns the given pages without the sealed ones. */
     Iterable<PageRun> withoutSealed(PageRuns runs) {
-        return sealed.isEmpty() ? runs : splitAtSealed(runs).filter(piece -> !isSealed(piece))::iterator;
+        return sealed.isEmpty()
+                ? runs
+                : () -> splitAtSealed(runs).filter(piece -> !isSealed(piece)).iterator();
     }
 
     /**

@@ -2,13 +2,18 @@ package org.fulcrum.runtime.scheduling;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveOrder;
@@ -40,8 +45,13 @@ public final class NodeDrain implements AutoCloseable {
     /** Min time before the next attempt to move a program that could not leave or has returned, in milliseconds. */
     static final long RETRY_MILLIS = 3_000;
 
+    /** Time after which a move that has not ended is listed among the stuck programs, in milliseconds. */
+    static final long SLOW_MILLIS = 30_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeDrain.class);
     private static final long POLL_INTERVAL_MILLIS = 250;
+    private static final int MAX_PLANNED = 64;
+    private static final long PLAN_LIFE_NANOS = 2_000_000_000;
 
     private final BalanceInputs inputs;
     private final Engine engine;
@@ -49,7 +59,11 @@ public final class NodeDrain implements AutoCloseable {
     private final DrainTargets targets;
     private final AvailabilityFile file;
     private final Runnable onChange;
+    private final LongSupplier clockNanos;
     private final Map<ProcessKey, Attempt> attempts = new HashMap<>();
+
+    /** The next moves of the latest plan. When a move ends, the next one starts without a new plan. */
+    private final Queue<Decision> planned = new ArrayDeque<>();
 
     /** Nodes to which a program could not move, for example because of their processor or kernel; by program id. */
     private final Map<String, Set<String>> failedTargets = new HashMap<>();
@@ -57,12 +71,16 @@ public final class NodeDrain implements AutoCloseable {
     private final Thread thread = Thread.ofPlatform().daemon().name("drainage").unstarted(this::run);
     private volatile NodeAvailability availability;
     private boolean stopping;
+    private long plannedNanos;
 
     /** The latest attempt to move a program to another node. */
     private static final class Attempt {
         private boolean inProgress = true;
         private String failure = "";
-        private long retryAtNanos;
+        private String target = "";
+
+        /** Time at which the attempt has begun, or else ended. */
+        private long sinceNanos;
     }
 
     /**
@@ -72,6 +90,17 @@ public final class NodeDrain implements AutoCloseable {
      */
     public NodeDrain(
             BalanceInputs inputs, Engine engine, ProcessSender sender, AvailabilityFile file, Runnable onChange) {
+        this(inputs, engine, sender, file, onChange, System::nanoTime);
+    }
+
+    NodeDrain(
+            BalanceInputs inputs,
+            Engine engine,
+            ProcessSender sender,
+            AvailabilityFile file,
+            Runnable onChange,
+            LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
         this.inputs = inputs;
         this.engine = engine;
         this.sender = sender;
@@ -120,6 +149,7 @@ public final class NodeDrain implements AutoCloseable {
         LOG.info(LogEvent.NODE_AVAILABILITY, "{} ordered {}: this node is now {}", by, order, next.describe());
         attempts.values().removeIf(attempt -> !attempt.inProgress);
         failedTargets.clear();
+        planned.clear();
         setAvailability(next);
         return next;
     }
@@ -134,6 +164,7 @@ public final class NodeDrain implements AutoCloseable {
         synchronized (this) {
             stopping = true;
             attempts.clear();
+            planned.clear();
             setAvailability(new NodeAvailability(
                     State.DRAINING,
                     "its runtime stops",
@@ -194,7 +225,7 @@ public final class NodeDrain implements AutoCloseable {
     private void checkSafely() {
         try {
             check();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.error(
                     LogEvent.INTERNAL_ERROR,
                     "checking the drain of {} failed, trying again in {} ms",
@@ -215,7 +246,7 @@ public final class NodeDrain implements AutoCloseable {
             return;
         }
         List<ProcessKey> programs = programsToMove();
-        attempts.keySet().retainAll(programs);
+        attempts.keySet().retainAll(Set.copyOf(programs));
         failedTargets.keySet().removeIf(id -> !attempts.containsKey(NodeViews.processKey(id)));
         startMoves(programs);
         List<String> stuck = programs.stream()
@@ -227,30 +258,63 @@ public final class NodeDrain implements AutoCloseable {
     }
 
     private void startMoves(List<ProcessKey> programs) {
-        long now = System.nanoTime();
-        int underWay =
-                (int) attempts.values().stream().filter(a -> a.inProgress).count();
-        List<ProcessKey> due = programs.stream().filter(key -> isDue(key, now)).toList();
-        if (due.isEmpty() || underWay >= MAX_IN_FLIGHT) {
+        if (planned.size() > MAX_PLANNED / 2 && clockNanos.getAsLong() - plannedNanos < PLAN_LIFE_NANOS) {
+            startPlannedMoves(); // planning takes time on a node with many programs
             return;
         }
-        DrainSteps drain = targets.select(due, underWay, failedTargets);
+        List<ProcessKey> due = programs.stream().filter(this::isDue).toList();
+        planned.clear();
+        plannedNanos = clockNanos.getAsLong();
+        if (due.isEmpty()) {
+            return;
+        }
+        DrainSteps drain = targets.select(due, movesInProgress(), failedTargets);
         drain.staying().forEach(stay -> endAttempt(newAttempt(NodeViews.processKey(stay.process())), stay.why()));
-        drain.steps().stream().limit(MAX_IN_FLIGHT - underWay).forEach(this::startMove);
+        // Programs whose moves fail slowly must not keep the others from their turn.
+        drain.steps().stream()
+                .sorted(Comparator.comparingLong(this::lastAttemptNanos))
+                .limit(MAX_PLANNED)
+                .forEach(planned::add);
+        startPlannedMoves();
     }
 
-    private boolean isDue(ProcessKey key, long now) {
+    /** Returns the time of the last attempt for a program, or the earliest time if there was none. */
+    private long lastAttemptNanos(Decision step) {
+        Attempt attempt = attempts.get(NodeViews.processKey(step.process()));
+        return attempt == null ? Long.MIN_VALUE : attempt.sinceNanos;
+    }
+
+    private void startPlannedMoves() {
+        while (!planned.isEmpty() && movesInProgress() < MAX_IN_FLIGHT) {
+            startMove(planned.remove());
+        }
+    }
+
+    private int movesInProgress() {
+        return (int) attempts.values().stream().filter(a -> a.inProgress).count();
+    }
+
+    private boolean isDue(ProcessKey key) {
         Attempt attempt = attempts.get(key);
-        return attempt == null || !stopping && !attempt.inProgress && attempt.retryAtNanos - now <= 0;
+        return attempt == null || !stopping && !attempt.inProgress && millisSince(attempt) >= RETRY_MILLIS;
     }
 
     private Stream<String> failure(ProcessKey key) {
         Attempt attempt = attempts.get(key);
+        if (attempt != null && attempt.inProgress && millisSince(attempt) > SLOW_MILLIS) {
+            return Stream.of(
+                    key + ": its move to " + attempt.target + " has taken more than " + SLOW_MILLIS / 1000 + " s");
+        }
         return attempt == null || attempt.failure.isEmpty() ? Stream.empty() : Stream.of(key + ": " + attempt.failure);
+    }
+
+    private long millisSince(Attempt attempt) {
+        return TimeUnit.NANOSECONDS.toMillis(clockNanos.getAsLong() - attempt.sinceNanos);
     }
 
     private Attempt newAttempt(ProcessKey key) {
         Attempt attempt = new Attempt();
+        attempt.sinceNanos = clockNanos.getAsLong();
         Optional<Attempt> previous = Optional.ofNullable(attempts.put(key, attempt));
         previous.ifPresent(f -> attempt.failure = f.failure);
         return attempt;
@@ -259,18 +323,23 @@ public final class NodeDrain implements AutoCloseable {
     private void startMove(Decision step) {
         ProcessKey key = NodeViews.processKey(step.process());
         Attempt attempt = newAttempt(key);
+        attempt.target = step.to();
         String why = stopping
                 ? step.cause().phrase()
                 : Activity.reasonWithPerson(step.cause().phrase(), availability.orderedBy());
         LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}; {}", key, step.to(), why, step.reasons());
         ProcessView process = NodeViews.processView(key, inputs.site(), 0, step.bytes(), 1, false);
-        CompletableFuture<?> unusedEnd = sender.send(process, step.to(), new MoveOrder.Motive(why, 0, 1))
+        // The order is given inside a future, so that an exception ends the attempt too.
+        CompletableFuture<?> unusedEnd = CompletableFuture.completedFuture(process)
+                .thenCompose(p -> sender.send(p, step.to(), new MoveOrder.Motive(why, 0, 1)))
                 .whenComplete((result, failed) -> {
                     String failure = failed != null ? messageOf(failed) : result.succeeded() ? "" : result.describe();
                     synchronized (this) {
                         endAttempt(attempt, failure);
                         if (!failure.isEmpty()) {
                             addFailedTarget(step);
+                        } else {
+                            startPlannedMoves();
                         }
                     }
                 });
@@ -287,7 +356,7 @@ public final class NodeDrain implements AutoCloseable {
     private void endAttempt(Attempt attempt, String failure) {
         attempt.inProgress = false;
         attempt.failure = failure;
-        attempt.retryAtNanos = System.nanoTime() + RETRY_MILLIS * 1_000_000;
+        attempt.sinceNanos = clockNanos.getAsLong();
     }
 
     /** Returns the message of the error that made a request fail. */

@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -56,6 +59,7 @@ class NodeDrainTest {
     private final ScriptedEngine engine = new ScriptedEngine("n1", 0, new AllWelcome());
     private final Map<ProcessKey, CompletableFuture<MoveResult>> startedMoves = new ConcurrentHashMap<>();
     private final Set<String> targets = ConcurrentHashMap.newKeySet();
+    private final AtomicLong skippedNanos = new AtomicLong();
     private Optional<NodeDrain> lastDrain = Optional.empty();
 
     /** Moves end when the test completes their results. Process 13 cannot move. */
@@ -90,7 +94,8 @@ class NodeDrainTest {
                 engine,
                 new ProcessSender(moveOrders, inputs.estimates()),
                 new AvailabilityFile(directory),
-                () -> {});
+                () -> {},
+                () -> System.nanoTime() + skippedNanos.get());
         lastDrain = Optional.of(drain);
         return drain;
     }
@@ -245,6 +250,41 @@ class NodeDrainTest {
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
+    }
+
+    @Test
+    void nextMoveStartsAsSoonAsOneHasEnded() throws Exception {
+        NodeDrain drain = orderDrainOf(10, 11, 12);
+        assertEquals(NodeDrain.MAX_IN_FLIGHT, startedMoves.size());
+        startedMoves.values().iterator().next().complete(new MoveResult.Moved(new LastMove("n1", "n2", 1, 1, 1)));
+        assertEquals(3, startedMoves.size(), drain.availability()::toString);
+    }
+
+    @Test
+    void slowFailuresAreReportedAndDoNotKeepOtherProgramsWaiting() throws Exception {
+        NodeDrain drain = orderDrainOf(10, 11, 12);
+        skippedNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(NodeDrain.SLOW_MILLIS + 1));
+        drain.check();
+        assertEquals(
+                List.of(
+                        "n1:10: its move to n2 has taken more than 30 s",
+                        "n1:11: its move to n2 has taken more than 30 s"),
+                drain.availability().stuck());
+        startedMoves.values().forEach(end -> end.complete(new MoveResult.RolledBack(STOPPED)));
+        startedMoves.clear();
+        skippedNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(NodeDrain.RETRY_MILLIS));
+        drain.check();
+        assertTrue(startedMoves.containsKey(new ProcessKey("n1", 12)), startedMoves::toString);
+    }
+
+    private NodeDrain orderDrainOf(int... pids) throws OperatorException {
+        addReport("n1", NodeAvailability.OPEN);
+        addReport("n2", NodeAvailability.OPEN);
+        addHomeProcesses(pids);
+        NodeDrain drain = newDrain();
+        drain.changeAvailability(Order.DRAIN, "dust", "root@n2");
+        drain.check();
+        return drain;
     }
 
     @Test

@@ -4,8 +4,10 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.node.socket.LocalClient;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,7 +24,7 @@ import picocli.CommandLine.Option;
             "leave and why, and tries them again. `fulcrum undrain` ends the drain at any time.",
             "Requires the role operator.",
             "",
-            "Exit status: 0 ordered, or with --wait empty; 1 refused, or not empty in time.",
+            "Exit status: 0 ordered, or with --wait empty; 1 refused, stuck, or not empty in time.",
             "",
             "Examples:",
             "  fulcrum drain n2 --plan                preview; nothing is moved",
@@ -31,7 +33,6 @@ import picocli.CommandLine.Option;
 final class DrainVerb extends StandingVerb {
     private static final long POLL_INTERVAL_MILLIS = 500;
     private static final long OLD_STATE_MILLIS = 15_000;
-    private static final long MILLIS_PER_SECOND = 1_000;
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the order, shown by `fulcrum nodes`.")
     private String reason = "";
@@ -45,9 +46,9 @@ final class DrainVerb extends StandingVerb {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            defaultValue = "0",
-            description = "With --wait: max waiting time; 0 means no limit (default: ${DEFAULT-VALUE}).")
-    private long timeoutSeconds;
+            description =
+                    "With --wait: max waiting time; 0 means no limit. Without this option, the wait ends when no program has left for 60 s and none is being sent.")
+    private @Nullable Long timeoutSeconds;
 
     @Override
     int run(LocalClient local) throws IOException {
@@ -81,7 +82,8 @@ final class DrainVerb extends StandingVerb {
      * the order. The time of the order, {@code ordered}, shows whether a reported state is new.
      */
     private int waitFor(LocalClient local, String ordered) throws IOException {
-        long deadline = System.nanoTime() + timeoutSeconds * MILLIS_PER_SECOND * 1_000_000;
+        long startNanos = System.nanoTime();
+        DrainProgress progress = new DrainProgress(node(), startNanos);
         long oldStateUntil = System.nanoTime() + OLD_STATE_MILLIS * 1_000_000;
         boolean orderSeen = false;
         String shownText = "";
@@ -107,7 +109,19 @@ final class DrainVerb extends StandingVerb {
                         ExitStatus.REFUSED,
                         "another order has replaced the drain: " + node() + " is " + Tables.text(standing, "text"));
             }
-            if (timeoutSeconds > 0 && System.nanoTime() - deadline >= 0) {
+            if (timeoutSeconds == null
+                    && progress.hasStalled(
+                            standing,
+                            answer.getAsJsonObject("snapshot").getAsJsonArray("activities"),
+                            System.nanoTime())) {
+                return fail(
+                        ExitStatus.REFUSED,
+                        "no program has left for " + DrainProgress.STALL_SECONDS + " s; the node keeps trying; "
+                                + remaining(standing));
+            }
+            if (timeoutSeconds != null
+                    && timeoutSeconds > 0
+                    && TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) >= timeoutSeconds) {
                 return fail(ExitStatus.REFUSED, "not empty after " + timeoutSeconds + " s: " + remaining(standing));
             }
             pause();

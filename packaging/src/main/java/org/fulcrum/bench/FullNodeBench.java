@@ -1,0 +1,94 @@
+package org.fulcrum.bench;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.lab.Crowd;
+import org.fulcrum.lab.Lab;
+
+/** Drains a node with hundreds of small programs into one other node and back, and measures both runtimes. */
+final class FullNodeBench {
+    private static final int FEW = 256;
+    private static final int MANY = 1024;
+    private static final double MAX_DRAIN_SECONDS = 60;
+
+    /** Max ratio of two figures per program that still counts as linear growth. */
+    private static final double MAX_GROWTH = 1.2;
+
+    /** Time for the runtimes to free the buffers and the garbage of the moves. */
+    private static final Duration SETTLING = Duration.ofSeconds(35);
+
+    private static final Duration REST = Duration.ofSeconds(10);
+
+    private FullNodeBench() {}
+
+    /** One figure for the whole crowd, and its goal. */
+    private record Figure(String name, String unit, double value, Goal goal) {}
+
+    static List<Measurement> measure() throws IOException, InterruptedException {
+        List<Figure> few = measure(FEW);
+        List<Figure> many = measure(MANY);
+        List<Measurement> rows = new ArrayList<>();
+        for (int i = 0; i < few.size(); i++) {
+            rows.add(row(few.get(i), FEW));
+            rows.add(row(many.get(i), MANY));
+            rows.add(Measurement.withBaseline(
+                    many.get(i).name() + ", growth",
+                    many.get(i).unit(),
+                    new double[] {many.get(i).value()},
+                    "four times the figure for " + FEW,
+                    new double[] {few.get(i).value() * MANY / FEW},
+                    Goal.atMost(MAX_GROWTH)));
+        }
+        return rows;
+    }
+
+    private static Measurement row(Figure figure, int programs) {
+        String name = String.format(Locale.ROOT, "%s, %,d programs", figure.name(), programs);
+        return Measurement.withoutBaseline(name, figure.unit(), new Samples(figure.value()), figure.goal());
+    }
+
+    private static List<Figure> measure(int programs) throws IOException, InterruptedException {
+        try (Lab lab = Lab.up("bench-full", 2)) {
+            RuntimeUsage home = new RuntimeUsage(lab, "n1");
+            RuntimeUsage host = new RuntimeUsage(lab, "n2");
+            home.awaitWarmUp();
+            host.awaitWarmUp();
+            double homeBytes = home.residentBytes();
+            double hostBytes = host.residentBytes();
+            try (Crowd crowd = new Crowd(lab, programs)) {
+                Goal drainGoal = programs == FEW ? Goal.atMost(MAX_DRAIN_SECONDS) : Goal.none();
+                Goal memoryGoal = Goal.atMost(programs);
+                List<Figure> figures = new ArrayList<>();
+                figures.add(new Figure(
+                        "drain of the home node", "s", crowd.drain("n1").toMillis() / 1e3, drainGoal));
+                Thread.sleep(SETTLING);
+                double homeSeconds = home.cpuSeconds();
+                double hostSeconds = host.cpuSeconds();
+                Thread.sleep(REST);
+                figures.add(new Figure(
+                        "host at rest, CPU", "% of a core", percent(host.cpuSeconds() - hostSeconds), Goal.none()));
+                figures.add(new Figure(
+                        "home node at rest, CPU",
+                        "% of a core",
+                        percent(home.cpuSeconds() - homeSeconds),
+                        Goal.none()));
+                figures.add(
+                        new Figure("host, added memory", "MB", (host.residentBytes() - hostBytes) / 1e6, memoryGoal));
+                figures.add(new Figure(
+                        "home node, added memory", "MB", (home.residentBytes() - homeBytes) / 1e6, memoryGoal));
+                figures.add(
+                        new Figure("drain of the host", "s", crowd.drain("n2").toMillis() / 1e3, drainGoal));
+                crowd.finish();
+                return figures;
+            }
+        }
+    }
+
+    private static double percent(double cpuSeconds) {
+        return cpuSeconds / REST.toSeconds() * 100;
+    }
+}

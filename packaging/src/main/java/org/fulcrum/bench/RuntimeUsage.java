@@ -1,0 +1,44 @@
+package org.fulcrum.bench;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.runtime.linux.ProcFs;
+
+/** The memory and the processor time that the runtime of a lab node uses. */
+final class RuntimeUsage {
+    private static final long WARM_UP_NANOS = 60_000_000_000L;
+
+    private final Lab lab;
+    private final String node;
+    private final int pid;
+
+    /** Finds the runtime, which is the java process among the children of the node's first process. */
+    RuntimeUsage(Lab lab, String node) throws IOException {
+        this.lab = lab;
+        this.node = node;
+        pid = ProcFs.children((int) LabNode.initPid(lab, node)).stream()
+                .filter(child -> ProcFs.text(child, "comm").equals(Optional.of("java\n")))
+                .findFirst()
+                .orElseThrow(() -> new IOException("no runtime on " + node));
+    }
+
+    /** Waits until the runtime has finished its warm-up, at most 60 s. */
+    void awaitWarmUp() throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (NodeRuntime.logLines(lab, node).stream().noneMatch(line -> line.contains("warm-up"))
+                && System.nanoTime() - startNanos < WARM_UP_NANOS) {
+            Thread.sleep(100);
+        }
+    }
+
+    double cpuSeconds() throws IOException {
+        return Probe.cpuSeconds(pid);
+    }
+
+    double residentBytes() {
+        return Double.parseDouble(ProcFs.status(pid, "VmRSS").orElseThrow().replaceAll("[^0-9]", "")) * 1024;
+    }
+}
