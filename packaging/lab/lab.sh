@@ -196,6 +196,7 @@ automation=$automation
 warm.up=${FULCRUM_LAB_WARM_UP:-yes}
 TEXT
   if [ "${#sites[@]}" -gt 0 ]; then write_site "$(site_of "$1")" >>"$state/$1/node.properties"; fi
+  printf '%s\n' "${FULCRUM_LAB_CONFIG:-}" >>"$state/$1/node.properties"
   printf '%s\n' "${configs[@]}" | sed -n "s/^$1: *//p" >>"$state/$1/node.properties"
 }
 
@@ -632,7 +633,7 @@ remove_failed_lab() {
   say "lab '$lab' did not start; removing it"
   rm -rf "${logs:?}/$lab"
   mkdir -p "$logs/$lab"
-  (cd "$state" && cp --parents lab.log ./*/runtime*.log "$logs/$lab") 2>/dev/null || true
+  (cd "$state" && cp --parents lab.log ./*/runtime.log "$logs/$lab") 2>/dev/null || true
   say "its logs are in $logs/$lab"
   sweep
 }

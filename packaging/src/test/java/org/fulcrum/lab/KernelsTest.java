@@ -1,7 +1,6 @@
 package org.fulcrum.lab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
@@ -43,8 +42,8 @@ class KernelsTest {
             3,
             Map.of(),
             List.of(
-                    "n1: kernel.hide=pagemap-scan sync-wake-up timer-numbers mseal",
-                    "n2: kernel.hide=pagemap-scan sync-wake-up vdso timer-numbers mseal",
+                    "n1: kernel.hide=pagemap-scan sync-wake-up timer-numbers mseal free-locked",
+                    "n2: kernel.hide=pagemap-scan sync-wake-up vdso timer-numbers mseal listener-end",
                     "n3: kernel.hide=pagemap-scan sync-wake-up wait-killable"));
     private final LabNode home = LabNode.of(lab, "n1");
 
@@ -74,7 +73,7 @@ class KernelsTest {
         int pid = run.pid(TIMEOUT);
         // A program that moves while it loads its libraries returns home. The move home would then be refused.
         Waits.until("the program is loaded", TIMEOUT, () -> cpuTicks(pid) >= LOADED_TICKS);
-        for (String node : List.of("n2", "home", "n2")) {
+        for (String node : List.of("n2", "n3", "home", "n3")) {
             JsonObject moved = home.migrate(pid, node);
             assertTrue(moved.get("ok").getAsBoolean(), () -> node + ": " + moved);
         }
@@ -89,16 +88,14 @@ class KernelsTest {
 
     @SecondTier
     @Test
-    void nodeWithoutWaitKillableAcceptsNoGuests() {
-        ProgramRun run = new ProgramRun(lab, home, "refused", "$UNTIL | $START cat", ProgramRun.Start.RUN);
+    void explainNamesMissingFeaturesOfBothNodes() {
+        ProgramRun run = new ProgramRun(lab, home, "explained", "$UNTIL | $START cat", ProgramRun.Start.RUN);
         int pid = run.pid(TIMEOUT);
         String explanation =
                 lab.fulcrum("n1", "explain", Integer.toString(pid), "n3").text();
-        assertTrue(
-                explanation.contains("blocker kernel: the kernel of n3 lacks wait-killable (Linux 5.19)"), explanation);
+        assertTrue(explanation.contains("note kernel: the kernel of n3 lacks wait-killable (Linux 5.19)"), explanation);
         assertTrue(explanation.contains("note kernel: the kernel of n1 lacks pagemap-scan (Linux 6.7)"), explanation);
-        JsonObject refused = home.migrate(pid, "n3");
-        assertFalse(refused.get("ok").getAsBoolean(), refused::toString);
+
         assertEquals(0, run.finish().status());
     }
 

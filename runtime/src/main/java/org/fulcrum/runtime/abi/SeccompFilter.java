@@ -24,6 +24,9 @@ public final class SeccompFilter {
     /** Size of one instruction of a filter, in bytes. */
     public static final int INSTRUCTION_BYTES = 8;
 
+    /** Event message of a stop that stands for a notification. */
+    public static final int CALL_FOR_RUNTIME = 1;
+
     private static final int ALLOW = 0x7fff_0000;
     private static final int USER_NOTIF = 0x7fc0_0000;
     private static final int TRACE = 0x7ff0_0000;
@@ -70,7 +73,12 @@ public final class SeccompFilter {
 
     private final List<Instruction> program = new ArrayList<>();
 
-    private SeccompFilter() {}
+    /** The verdict for calls that the runtime must answer. */
+    private final int forRuntime;
+
+    private SeccompFilter(int forRuntime) {
+        this.forRuntime = forRuntime;
+    }
 
     /**
      * Returns the program of the filter.
@@ -81,9 +89,17 @@ public final class SeccompFilter {
      * @param afterLocalCall address behind the instruction that may read this kernel's own count of the body's usage
      * @param hasMailbox whether the process has a mailbox; calls on connections that the host has given to the body
      *     then run on the host
+     * @param stopsForCalls whether calls stop for the tracer with {@link #CALL_FOR_RUNTIME}, instead of raising a
+     *     notification
      */
-    public static byte[] build(SyscallTable table, int pid, long parasite, long afterLocalCall, boolean hasMailbox) {
-        SeccompFilter filter = new SeccompFilter();
+    public static byte[] build(
+            SyscallTable table,
+            int pid,
+            long parasite,
+            long afterLocalCall,
+            boolean hasMailbox,
+            boolean stopsForCalls) {
+        SeccompFilter filter = new SeccompFilter(stopsForCalls ? TRACE | CALL_FOR_RUNTIME : USER_NOTIF);
         filter.prologue(parasite);
         filter.allowUsageCalls(afterLocalCall);
         if (hasMailbox) {
@@ -92,7 +108,7 @@ public final class SeccompFilter {
         for (SyscallRule rule : table.rules()) {
             filter.rule(rule, nativeValues(table, rule), pid);
         }
-        filter.add(RETURN, 0, 0, USER_NOTIF);
+        filter.add(RETURN, 0, 0, filter.forRuntime);
         return filter.encode();
     }
 
@@ -107,7 +123,7 @@ public final class SeccompFilter {
 
     /** Returns a filter that allows all calls. */
     public static byte[] allowingAll() {
-        SeccompFilter filter = new SeccompFilter();
+        SeccompFilter filter = new SeccompFilter(ALLOW);
         filter.add(RETURN, 0, 0, ALLOW);
         return filter.encode();
     }
@@ -171,7 +187,7 @@ public final class SeccompFilter {
                 add(LOAD, 0, 0, ARGUMENTS_OFFSET + 8 * MMAP_FLAGS);
                 add(JUMP_ANY_BIT, 0, 1, MAP_ANONYMOUS);
                 add(RETURN, 0, 0, ALLOW);
-                add(RETURN, 0, 0, USER_NOTIF);
+                add(RETURN, 0, 0, forRuntime);
             }
             case SELF -> allowValues(rule.nr(), rule.threadArgument(), List.of(0, pid));
             case COUNTED, FORWARD, HOME -> allowValues(rule.nr(), rule.selectorArgument(), nativeValues);
@@ -198,7 +214,7 @@ public final class SeccompFilter {
             add(JUMP_EQUAL, 0, 1, value);
             add(RETURN, 0, 0, ALLOW);
         }
-        add(RETURN, 0, 0, USER_NOTIF);
+        add(RETURN, 0, 0, forRuntime);
     }
 
     private void add(int code, int ifTrue, int ifFalse, int value) {

@@ -68,8 +68,12 @@ final class BodyCapture {
         host.reached(HostFaultPoint.SOURCE_STOPPED);
         GuestMail mail = session.mail();
 
-        var image = mail.imageForMove(
-                body.capture(slots, sleeps, pendingCalls.takeInterruptedTransfers(), pendingCalls.socketTimeouts()));
+        var image = mail.imageForMove(body.capture(
+                session.context().notifications(),
+                slots,
+                sleeps,
+                pendingCalls.takeInterruptedTransfers(),
+                pendingCalls.socketTimeouts()));
         host.reached(HostFaultPoint.SOURCE_CAPTURED);
         mail.seal(); // must precede the page scan: senders no longer write to a sealed mailbox
         Map<Vma, Long> wholeMappings = MissingFiles.wholeMappings(body.localPid(), image.mappings(), missing);

@@ -88,6 +88,12 @@ final class BodyConstruction {
         return !host.mailboxes().users().isLocal(admitted.site());
     }
 
+    /** Returns whether the caller runs on the tracer thread of the body. */
+    boolean isOnTracerThread() {
+        Body b = body;
+        return b != null && b.tracer().isCurrentThread();
+    }
+
     /** Returns the epoch of the body. */
     long epoch() {
         return epoch;

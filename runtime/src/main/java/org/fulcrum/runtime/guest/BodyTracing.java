@@ -12,6 +12,7 @@ import org.fulcrum.runtime.core.tracee.TraceeEffect;
 import org.fulcrum.runtime.core.tracee.TraceeEvent;
 import org.fulcrum.runtime.core.tracee.TraceeMachine;
 import org.fulcrum.runtime.linux.Body;
+import org.fulcrum.runtime.linux.Notifications;
 import org.fulcrum.runtime.linux.ProcFs;
 import org.fulcrum.runtime.linux.Ptrace;
 import org.fulcrum.runtime.linux.ResourceLimits;
@@ -33,6 +34,7 @@ final class BodyTracing implements Tracer.Watcher {
     private final HomeLine home;
     private final ThreadIds threads;
     private final PendingCalls pendingCalls;
+    private final Notifications notifications;
     private final BodyUsage usage;
     private final ExitReport exitReport;
     private final Body body;
@@ -52,6 +54,7 @@ final class BodyTracing implements Tracer.Watcher {
         home = context.home();
         threads = context.threads();
         pendingCalls = context.pendingCalls();
+        notifications = context.notifications();
         exitReport = context.exitReport();
         body = context.body();
         process = body.process();
@@ -137,6 +140,9 @@ final class BodyTracing implements Tracer.Watcher {
     @Override
     public void stopped(WaitStatus status) {
         int hostTid = status.tid();
+        if (notifications.takeStop(status)) {
+            return;
+        }
         if (!status.stopped()) {
             threadEnded(status);
             return;
@@ -284,6 +290,7 @@ final class BodyTracing implements Tracer.Watcher {
      */
     void interrupt(int hostTid) {
         ptrace.interrupt(hostTid);
+        notifications.noteInterrupt(hostTid);
         pendingCalls.interrupted(hostTid);
     }
 

@@ -265,11 +265,15 @@ public final class GuestBody {
     }
 
     /** Ends the body. {@link #serve} then returns. */
-    synchronized void close() {
+    void close() {
         if (!residency.end()) {
             return;
         }
-        releaseResources();
+        if (construction.isOnTracerThread()) { // the body's processes end only after their tracer
+            Thread.ofPlatform().daemon().name("release " + key()).start(this::releaseResources);
+        } else {
+            releaseResources();
+        }
     }
 
     /**

@@ -21,9 +21,15 @@ final class KillOrder {
     /** Stages of a guest. The kernel kills the first stage first. */
     enum Stage {
         /** The body does not run yet. Its death only cancels the move. */
-        ARRIVING,
-        NEWCOMER,
-        SETTLED
+        ARRIVING(1000),
+        NEWCOMER(950),
+        SETTLED(900);
+
+        private final int minSum;
+
+        Stage(int minSum) {
+            this.minSum = minSum;
+        }
     }
 
     private KillOrder() {}
@@ -31,10 +37,8 @@ final class KillOrder {
     /** Returns the value of oom_score_adj for a guest on a node with {@code totalBytes} of memory. */
     static int adjustment(Stage stage, long residentBytes, long totalBytes) {
         long share = Math.min(THOUSAND, THOUSAND * residentBytes / Math.max(1, totalBytes));
-        int stageWidth = THOUSAND / SHARE_DIVISOR;
-        return stage == Stage.ARRIVING
-                ? THOUSAND
-                : (int) Math.max(0, THOUSAND - stage.ordinal() * stageWidth - share + share / SHARE_DIVISOR);
+
+        return stage == Stage.ARRIVING ? stage.minSum : (int) Math.max(0, stage.minSum - share + share / SHARE_DIVISOR);
     }
 
     /** Sets the value of a process. Does nothing if the process has ended. */

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes the system calls of one body, sends them to the home node, and reads results that arrive immediately. Each body
- * has one such thread.
+ * has one such thread. On kernels without wait-killable, the tracer thread takes the calls instead.
  */
 final class NotificationLoop {
     private static final Logger LOG = LoggerFactory.getLogger(NotificationLoop.class);
@@ -38,6 +38,7 @@ final class NotificationLoop {
     private final ReentrantLock callLock = new ReentrantLock();
     private final MappingWatch mappingWatch;
     private final long[] arguments = new long[6];
+    private boolean ended;
 
     /**
      * Creates the loop of a body.
@@ -69,6 +70,7 @@ final class NotificationLoop {
      * has ended.
      */
     void start() {
+        notifications.onCall(this::takeCall);
         Thread.ofPlatform().daemon().name("calls " + context.key()).start(this::run);
     }
 
@@ -88,11 +90,20 @@ final class NotificationLoop {
         }
     }
 
-    private void takeCall() throws IOException {
+    private void takeCall(Notifications.Call call) {
         callLock.lock();
         try {
-            handleCall();
-            signals.deliverHeldSignals(notifications.tid());
+            if (!ended) {
+                System.arraycopy(call.arguments(), 0, arguments, 0, arguments.length);
+                handleCall(call.id(), call.tid(), call.nr());
+                signals.deliverHeldSignals(call.tid());
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot send calls of guest {} to its home node: {}", context.key(), e.getMessage());
+            endBody.run();
+        } catch (RuntimeException | Error e) {
+            LOG.warn(LogEvent.GUEST_KILLED, "handling a call of guest {} failed, ending its body", context.key(), e);
+            endBody.run();
         } finally {
             callLock.unlock();
         }
@@ -102,32 +113,30 @@ final class NotificationLoop {
         boolean reported = false;
         opened.acquireUninterruptibly();
         try {
-            while (notifications.receive()) {
-                takeCall();
-            }
+            notifications.serve();
             // No thread of the body is left. The home node must receive the exit status before the stream closes.
             reported = context.exitReport().await();
-        } catch (IOException e) {
-            LOG.debug("cannot send calls of guest {} to its home node: {}", context.key(), e.getMessage());
-        } catch (RuntimeException | Error e) {
-            LOG.warn(LogEvent.GUEST_KILLED, "notification loop of guest {} failed, ending its body", context.key(), e);
         } finally {
             if (!reported) {
                 endBody.run(); // must precede close(): without a receiver, the body's calls would fail with ENOSYS
             }
-            notifications.close();
-            throttle.close();
-            marshal.close();
+            close();
         }
     }
 
-    private void handleCall() throws IOException {
-        long id = notifications.id();
-        int hostTid = notifications.tid();
-        int nr = notifications.nr();
-        for (int i = 0; i < arguments.length; i++) {
-            arguments[i] = notifications.argument(i);
+    private void close() {
+        callLock.lock();
+        try {
+            ended = true;
+            notifications.close();
+            throttle.close();
+            marshal.close();
+        } finally {
+            callLock.unlock();
         }
+    }
+
+    private void handleCall(long id, int hostTid, int nr) throws IOException {
         if (usageCalls.tryAnswer(id, hostTid, nr, arguments)) {
             return;
         }

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.abi.SeccompFilter;
 import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.platform.CLibrary;
+import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -217,22 +218,28 @@ public final class Body implements AutoCloseable {
     }
 
     private Notifications installFilter(boolean hasMailbox, long afterLocalCall) {
+        boolean waitsKillably = KernelFeatures.has(KernelFeature.WAIT_KILLABLE);
         byte[] program = SeccompFilter.build(
-                SyscallTable.builtIn(), pid, process.injection().scratch(), afterLocalCall, hasMailbox);
+                SyscallTable.builtIn(), pid, process.injection().scratch(), afterLocalCall, hasMailbox, !waitsKillably);
         Injection.Payload payload = process.injection().new Payload();
         ByteBuffer header = ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN);
         header.putShort(0, (short) (program.length / SeccompFilter.INSTRUCTION_BYTES));
         header.putLong(8, payload.add(program));
         long at = payload.add(header.array());
         payload.write();
-        int flags = FILTER_TSYNC | FILTER_TSYNC_ESRCH | FILTER_NEW_LISTENER | FILTER_WAIT_KILLABLE_RECV;
+        int flags = FILTER_TSYNC
+                | FILTER_TSYNC_ESRCH
+                | FILTER_NEW_LISTENER
+                | (waitsKillably ? FILTER_WAIT_KILLABLE_RECV : 0);
         long fd = process.callOrThrow(
                 pid, "installing the seccomp filter", Nr.SECCOMP, SECCOMP_SET_MODE_FILTER, flags, at);
         int pidfd = Descriptors.pidfd(vessel.body());
         try {
             int listener = Descriptors.copyFromProcess(pidfd, (int) fd);
             Kernel.check(listener, "copying the listener of the seccomp filter");
-            return new Notifications(listener);
+            return waitsKillably
+                    ? new SeccompListener(listener)
+                    : new TracedCalls(tracer, process, new SeccompListener(listener));
         } finally {
             Descriptors.close(pidfd);
             process.call(pid, Nr.CLOSE, fd);
@@ -324,15 +331,17 @@ public final class Body implements AutoCloseable {
     /**
      * Captures the state of the body. All its threads must be stopped.
      *
+     * @param calls answers the calls that threads make on their way out of the vdso
      * @param sleeps how long each thread had been waiting when it was stopped
      * @param interrupted threads whose transfer the home node interrupted for this capture, by their tid on this node
      * @param timeouts socket timeouts that limit the threads' current calls, in nanoseconds, by tid on this node
      */
-    public ProcessImage capture(int slots, SleepTimes sleeps, Set<Integer> interrupted, Map<Integer, Long> timeouts) {
+    public ProcessImage capture(
+            Notifications calls, int slots, SleepTimes sleeps, Set<Integer> interrupted, Map<Integer, Long> timeouts) {
         return tracer.call(() -> {
             process.forgetStopRegisters();
             HomeVdso bodyVdso = vdso();
-            Vdso.stepOut(process, bodyVdso);
+            Vdso.stepOut(process, bodyVdso, calls::takeStopInStep);
             process.forgetStopRegisters();
             Capture capture = new Capture(process, sleeps, new Capture.InterruptedCalls() {
                 @Override

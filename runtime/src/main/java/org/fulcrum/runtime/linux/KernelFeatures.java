@@ -84,6 +84,7 @@ public final class KernelFeatures {
             case WAIT_KILLABLE -> supportsFlags(WAIT_KILLABLE_RECV | NEW_LISTENER);
             case NAMESPACES -> createsVessel(vesselProgram);
             case SYNC_WAKE_UP -> runOnNewThread(KernelFeatures::supportsSyncWakeUp);
+            case LISTENER_END -> SeccompListener.reportsEnd();
             case PAGEMAP_SCAN -> PageScan.isSupported();
             case VDSO -> !HomeVdso.localImage().functions().isEmpty();
             case TIMER_NUMBERS -> ThreadTimers.acceptsRequestedNumbers();
@@ -149,7 +150,7 @@ public final class KernelFeatures {
         if (Kernel.failed(fd)) {
             return false;
         }
-        boolean supported = Notifications.enableSyncWakeUp(fd);
+        boolean supported = SeccompListener.enableSyncWakeUp(fd);
         Descriptors.close(fd);
         return supported;
     }

@@ -235,7 +235,12 @@ public final class TracedProcess {
 
     /** Returns access to the descriptors of the process. */
     public TraceeDescriptors descriptors() {
-        return new TraceeDescriptors(injection, memory, pid, hostTid(leader), stopRegisters(leader));
+        return descriptorsBy(leader);
+    }
+
+    /** Returns access to the descriptors of the process, for which this stopped thread makes the calls. */
+    TraceeDescriptors descriptorsBy(int homeTid) {
+        return new TraceeDescriptors(injection, memory, pid, hostTid(homeTid), stopRegisters(homeTid));
     }
 
     /** Returns the mappings of the process without the scratch region, which belongs to the runtime. */

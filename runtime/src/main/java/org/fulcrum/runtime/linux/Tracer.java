@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -77,9 +79,14 @@ public final class Tracer implements AutoCloseable {
         watch = null;
     }
 
+    /** Returns whether the caller runs on the tracer thread. */
+    public boolean isCurrentThread() {
+        return Thread.currentThread() == thread;
+    }
+
     /** Runs a task and returns its result. Unchecked exceptions of the task are thrown unchanged. */
     public <T> T call(Callable<T> task) {
-        if (Thread.currentThread() == thread) {
+        if (isCurrentThread()) {
             return invoke(task);
         }
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -192,14 +199,22 @@ public final class Tracer implements AutoCloseable {
         }
     }
 
+    /**
+     * Handles all threads that have stopped. The kernel always reports the same thread first, so others could starve.
+     */
     private void waitFor(Watch w) {
-        WaitStatus status;
+        List<WaitStatus> stops = new ArrayList<>();
         try {
-            status = ptrace.awaitAny();
+            for (WaitStatus next = ptrace.awaitAny(); next.tid() != 0; next = ptrace.poll(-1)) {
+                stops.add(next);
+            }
         } catch (KernelException noTracee) {
             watch = null;
-            return;
         }
+        stops.forEach(status -> handle(w, status));
+    }
+
+    private void handle(Watch w, WaitStatus status) {
         if (status.tid() == w.wakePid()) {
             if (status.stopped()) {
                 int signal = status.event() == 0 && status.signal() != Signals.SIGUSR1 ? status.signal() : 0;

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.platform.Vma;
@@ -133,22 +134,22 @@ final class Vdso {
      * Single-steps all threads of a process out of the vdso, and out of the copy of the home node's vdso. Allowed only
      * for a body, which dies with its tracer. The trap of a step would kill any other process if its tracer ended.
      */
-    static void stepOut(TracedProcess process, HomeVdso copy) {
+    static void stepOut(TracedProcess process, HomeVdso copy, Consumer<WaitStatus> stops) {
         of(process)
                 .ifPresent(vdso -> TrapGuard.keepIgnoredSignal(process, () -> {
-                    process.threads().forEach(tid -> vdso.stepOut(tid, copy));
+                    process.threads().forEach(tid -> vdso.stepOut(tid, copy, stops));
                     return vdso;
                 }));
     }
 
-    private void stepOut(int homeTid, HomeVdso copy) {
+    private void stepOut(int homeTid, HomeVdso copy, Consumer<WaitStatus> stops) {
         Ptrace ptrace = process.ptrace();
         int tid = process.hostTid(homeTid);
         long mask = ptrace.signalMask(tid);
         for (int i = 0; i < STEPS && isInside(ptrace.registers(tid), copy); i++) {
             process.blockSignals(homeTid);
             Kernel.check(ptrace.step(tid), "stepping out of the vdso");
-            ptrace.await(tid);
+            stops.accept(ptrace.await(tid));
         }
         ptrace.setSignalMask(tid, mask);
     }

@@ -86,7 +86,7 @@ final class Admission {
                     String text = "the kernel of " + node + " lacks " + f.describe();
                     return switch (f.need()) {
                         case SOME_GUESTS, FASTER -> Finding.KERNEL.note(text);
-                        case REQUIRED, TO_HOST -> Finding.KERNEL.blocker(text + "; " + node + " takes no guests");
+                        case REQUIRED -> Finding.KERNEL.blocker(text + "; " + node + " takes no guests");
                     };
                 })
                 .toList();

@@ -105,7 +105,7 @@ public final class LiveEngine implements Engine {
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
         examination = new Examination(settings, peers, pauseEstimate, fileComparisons, processes::awayCount);
         performer = new MovePerformer(settings, context, examination, hostEvents, recovery, processes);
-        warmUp = settings.warmUp() && KernelFeatures.has(KernelFeature.WAIT_KILLABLE)
+        warmUp = settings.warmUp()
                 ? Optional.of(WarmUp.start(
                         hashes,
                         vessel,

@@ -19,10 +19,13 @@ public enum KernelFeature {
      * The flag SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV: after a notification was read, only fatal signals interrupt the
      * call.
      */
-    WAIT_KILLABLE("wait-killable", "5.19", Need.TO_HOST, "without it, a signal could make a forwarded call run twice"),
+    WAIT_KILLABLE(
+            "wait-killable", "5.19", Need.FASTER, "without it, forwarded calls stop for the tracer and take longer"),
     /** The flag SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP: the kernel wakes the waiting thread on the same processor. */
     SYNC_WAKE_UP(
             "sync-wake-up", "6.6", Need.FASTER, "without it, forwarded calls take longer on nodes with few processors"),
+    /** A wait for a notification of a seccomp filter ends when the last process with this filter has ended. */
+    LISTENER_END("listener-end", "6.11", Need.FASTER, "without it, each forwarded call needs one more system call"),
     /** The request PAGEMAP_SCAN, which finds changed pages. */
     PAGEMAP_SCAN("pagemap-scan", "6.7", Need.FASTER, "without it, moves take longer"),
     /** A vdso(7) whose functions guests can use directly. */
@@ -42,8 +45,7 @@ public enum KernelFeature {
     public enum Need {
         /** The node does not start. */
         REQUIRED,
-        /** The node can be a home node, but accepts no guests. */
-        TO_HOST,
+
         /** The node accepts only guests that do not use the feature. */
         SOME_GUESTS,
         /** Some operations take longer. */

@@ -19,7 +19,7 @@ class SeccompFilterTest {
     private static final long PARASITE = 0x100_0000_0000L;
     private static final long AFTER_LOCAL_CALL = 0x7f00_8000_0bf5L;
 
-    private byte[] program = SeccompFilter.build(SyscallTable.builtIn(), PID, PARASITE, AFTER_LOCAL_CALL, true);
+    private byte[] program = SeccompFilter.build(SyscallTable.builtIn(), PID, PARASITE, AFTER_LOCAL_CALL, true, false);
 
     private long verdict(int arch, int nr, long ip, long... arguments) {
         ByteBuffer data = ByteBuffer.allocate(64).order(ByteOrder.LITTLE_ENDIAN);
@@ -121,7 +121,7 @@ class SeccompFilterTest {
     /** Such a program may have descriptors with these numbers at home. */
     @Test
     void programWithoutMailboxHasNoNativeConnections() {
-        program = SeccompFilter.build(SyscallTable.builtIn(), PID, PARASITE, AFTER_LOCAL_CALL, false);
+        program = SeccompFilter.build(SyscallTable.builtIn(), PID, PARASITE, AFTER_LOCAL_CALL, false, false);
         assertEquals(NOTIFY, call(Nr.RECVFROM, 15_360, 1, 2, 0, 0, 0));
         assertEquals(NOTIFY, call(Nr.SHUTDOWN, 16_383, 2, 0, 0, 0, 0));
         assertEquals(NOTIFY, call(Nr.EPOLL_CTL, 15_360, 1, 4, 1, 0, 0));

@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.fulcrum.runtime.abi.Errno;
-import org.fulcrum.runtime.linux.Notifications;
+import org.fulcrum.runtime.linux.SeccompListener;
 import org.junit.jupiter.api.Test;
 
 /** Tests what is recorded about interrupted calls. */
 class PendingCallsTest {
     private static final int THREAD = 7;
 
-    private final PendingCalls pendingCalls = new PendingCalls(new Notifications(-1), 1);
+    private final PendingCalls pendingCalls = new PendingCalls(new SeccompListener(-1), 1);
 
     @Test
     void restartedCallCountsAsBegunUntilHandlerRuns() {

@@ -138,8 +138,8 @@ class AdmissionTest {
                 .getFirst();
         assertEquals(Reason.Severity.NOTE, optional.severity());
         assertTrue(optional.text().startsWith("the kernel of n2 lacks pagemap-scan (Linux 6.7)"), optional::text);
-        Reason required = Admission.kernelReasons("n2", List.of(KernelFeature.WAIT_KILLABLE))
-                .getFirst();
+        Reason required =
+                Admission.kernelReasons("n2", List.of(KernelFeature.NAMESPACES)).getFirst();
         assertEquals(Reason.Severity.BLOCKER, required.severity());
         assertTrue(required.text().endsWith("n2 takes no guests"), required::text);
     }

@@ -151,7 +151,7 @@ public final class StartCheck {
     private Diagnosis missing(KernelFeature feature) {
         Level level = switch (feature.need()) {
             case REQUIRED -> Level.ERROR;
-            case TO_HOST -> Level.WARNING;
+
             case SOME_GUESTS, FASTER -> Level.NOTE;
         };
         return level.of(
