@@ -14,6 +14,13 @@
     <logger name="org.jgroups" level="WARN" additivity="false">
         <appender-ref ref="short"/>
     </logger>
+    <!-- These classes extend protocols of JGroups, which log with the name of the subclass. -->
+    <logger name="org.fulcrum.runtime.cluster.SiteRelay" level="WARN" additivity="false">
+        <appender-ref ref="short"/>
+    </logger>
+    <logger name="org.fulcrum.runtime.cluster.GroupMerge" level="WARN" additivity="false">
+        <appender-ref ref="short"/>
+    </logger>
     <logger name="oshi" level="ERROR"/>
     <root level="INFO">
         <appender-ref ref="line"/>

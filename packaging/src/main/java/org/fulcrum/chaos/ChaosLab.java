@@ -28,7 +28,12 @@ import org.fulcrum.lab.Programs;
 final class ChaosLab implements AutoCloseable {
     private static final long TAR_BYTES = 30_000_000;
     private static final long WORD_BYTES = 6_000_000;
-    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(60);
+
+    /**
+     * Timeout for a runtime to start or to answer. With 64 busy programs on two cores, a start can take over a minute.
+     */
+    static final Duration NODE_TIMEOUT = Duration.ofMinutes(4);
+
     private static final int THREADS = 3;
     private static final int LOG_LINES = 20;
 
@@ -70,8 +75,8 @@ final class ChaosLab implements AutoCloseable {
     }
 
     /**
-     * Returns the nodes on which programs are started. Requests to a node are repeated for up to 60 s while its runtime
-     * is dead.
+     * Returns the nodes on which programs are started. Requests to a node are repeated for up to 4 minutes while its
+     * runtime is dead.
      */
     List<LabNode> homes() {
         return homes.stream()

@@ -18,7 +18,7 @@ import org.fulcrum.lab.Programs;
 /** One chaos run: starts programs, moves them, and compares their results. */
 final class ChaosRun {
     private static final Pattern LOSS = Pattern.compile(" is lost; it was on (\\w+):");
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
     private static final Duration MAX_PAUSE = Duration.ofMillis(250);
     private static final long PROGRESS_MILLIS = 10_000;
 
@@ -83,7 +83,7 @@ final class ChaosRun {
         startLock.readLock().lock(); // a dead runtime cannot manage new programs
         try {
             run = chaosLab.startRun(home, program);
-            pid = run.pid(START_TIMEOUT);
+            pid = run.pid(ChaosLab.NODE_TIMEOUT);
             run.allowEnd();
         } finally {
             startLock.readLock().unlock();

@@ -87,7 +87,7 @@ final class Faults implements AutoCloseable {
     }
 
     private void cause(Kind kind, String victim) throws InterruptedException {
-        NodeRuntime runtime = new NodeRuntime(lab, victim);
+        NodeRuntime runtime = new NodeRuntime(lab, victim, ChaosLab.NODE_TIMEOUT);
         NodeLink link = new NodeLink(lab, victim);
         switch (kind) {
             case STOP, KILL -> disturbRuntime(kind, victim, runtime);

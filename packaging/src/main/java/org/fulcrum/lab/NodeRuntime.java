@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -15,16 +16,23 @@ import org.fulcrum.runtime.linux.ProcFs;
  * The Fulcrum runtime of a lab node. The runtime can be killed and restarted while the node's programs continue to run.
  */
 public final class NodeRuntime {
-    private static final long JOIN_TIMEOUT_NANOS = 60_000_000_000L;
+
     private static final long POLL_INTERVAL_NANOS = 100_000_000;
 
     private final Lab lab;
     private final String node;
     private final String config;
+    private final Duration timeout;
     private long pid;
 
     /** Creates an object that controls the runtime of a node. */
     public NodeRuntime(Lab lab, String node) {
+        this(lab, node, Duration.ofSeconds(60));
+    }
+
+    /** Creates an object that waits for the runtime with another timeout. */
+    public NodeRuntime(Lab lab, String node, Duration timeout) {
+        this.timeout = timeout;
         this.lab = lab;
         this.node = node;
         config = lab.stateDirectory().resolve(node).resolve("node.properties").toString();
@@ -114,11 +122,11 @@ public final class NodeRuntime {
 
     /** Waits until all threads of the runtime are paused. On a busy machine, they run for a while after SIGSTOP. */
     public void awaitPaused() {
-        long deadline = System.nanoTime() + JOIN_TIMEOUT_NANOS;
+        long deadline = System.nanoTime() + timeout.toNanos();
         find();
         while (!ProcFs.threads((int) pid).stream()
                 .allMatch(tid -> ProcFs.state(tid).orElse('T') == 'T')) {
-            pollOrFail(deadline, "was not paused within 60 s");
+            pollOrFail(deadline, "was not paused");
         }
     }
 
@@ -162,11 +170,11 @@ public final class NodeRuntime {
 
     /** Waits until the runtime has ended and all its sockets are closed. Only then can other nodes notice the end. */
     public void awaitEnd() {
-        long deadline = System.nanoTime() + JOIN_TIMEOUT_NANOS;
+        long deadline = System.nanoTime() + timeout.toNanos();
         // The first thread may be a zombie while other threads of the process still have its sockets open.
         while (!state().isEmpty()
                 && !(state().startsWith("Z") && ProcFs.threads((int) pid).size() <= 1)) {
-            pollOrFail(deadline, "did not end within 60 s");
+            pollOrFail(deadline, "did not end");
         }
     }
 
@@ -184,11 +192,13 @@ public final class NodeRuntime {
 
     /** Like {@link #start}, with another command in place of {@code fulcrum}. */
     public void startWith(String command, String... others) {
+        // With its own session, the runtime gets its own share of the processors, as a service does (sched(7)).
         lab.startCommand(
                 node,
                 "sh",
                 "-c",
-                "exec " + command + " node --config " + config + " </dev/null >>" + restartLog(lab, node) + " 2>&1");
+                "exec setsid " + command + " node --config " + config + " </dev/null >>" + restartLog(lab, node)
+                        + " 2>&1");
         awaitConnected(others);
     }
 
@@ -197,9 +207,9 @@ public final class NodeRuntime {
      * delayed messages arrive first.
      */
     public void awaitConnected(String... others) {
-        long deadline = System.nanoTime() + JOIN_TIMEOUT_NANOS;
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!Arrays.stream(others).allMatch(other -> sees(node, other) && sees(other, node))) {
-            pollOrFail(deadline, "did not connect to the other nodes within 60 s");
+            pollOrFail(deadline, "did not connect to the other nodes");
         }
     }
 
@@ -214,8 +224,8 @@ public final class NodeRuntime {
     private void pollOrFail(long deadline, String problem) {
         if (System.nanoTime() - deadline > 0) {
             List<String> log = logLines(lab, node);
-            throw new IllegalStateException("the runtime of " + node + " " + problem + "; its log ends with "
-                    + log.subList(Math.max(0, log.size() - 3), log.size()));
+            throw new IllegalStateException("the runtime of " + node + " " + problem + " within " + timeout.toSeconds()
+                    + " s; its log ends with " + log.subList(Math.max(0, log.size() - 3), log.size()));
         }
         LockSupport.parkNanos(POLL_INTERVAL_NANOS);
     }

@@ -134,7 +134,8 @@ public final class ProgramRun {
             process.destroyForcibly();
             throw new IllegalStateException(problem + ": " + errors.join());
         }
-        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+        // On a busy machine, frequent requests of many runs would delay the start further.
+        LockSupport.parkNanos(Math.max(POLL_INTERVAL_NANOS, (System.nanoTime() - startNanos) / 10));
     }
 
     /** Allows the program to end as soon as its work is done. */

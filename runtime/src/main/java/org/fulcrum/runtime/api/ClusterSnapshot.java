@@ -60,7 +60,7 @@ public record ClusterSnapshot(
         Map<ProcessKey, String> unreachable = new HashMap<>();
         losses.forEach(loss -> loss.unreachable().forEach(program -> unreachable.put(program.key(), loss.node())));
         Set<String> silent = losses.stream()
-                .filter(NodeLoss::isNotResponding)
+                .filter(NodeLoss::mayOmitRunningPrograms)
                 .map(NodeLoss::node)
                 .collect(Collectors.toSet());
         Set<String> recent = nodes.stream()

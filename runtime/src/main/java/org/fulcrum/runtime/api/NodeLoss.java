@@ -24,6 +24,9 @@ public record NodeLoss(
         List<Program> programs,
         boolean silent,
         List<Program> unreachable) {
+    /** Max number of programs that a loss records as unreachable or presumed lost, and as certainly lost. */
+    public static final int MAX_PROGRAMS = 512;
+
     /**
      * A lost or unreachable program.
      *
@@ -47,6 +50,11 @@ public record NodeLoss(
     /** Returns whether the node is silent now, but not known to be dead. */
     public boolean isNotResponding() {
         return silent && !back;
+    }
+
+    /** Returns whether programs of the node that this loss does not list may still run. */
+    boolean mayOmitRunningPrograms() {
+        return !back && (silent || programs.size() + unreachable.size() >= MAX_PROGRAMS);
     }
 
     /** Returns the state of a node that is not back, for people: "not responding" or "dead". */

@@ -6,7 +6,7 @@ import ch.qos.logback.core.spi.FilterReply;
 
 /**
  * Limits the log output of JGroups to {@value #MAX_LINES} lines per minute. Otherwise, invalid data from an unknown
- * sender could fill the log. The file logback.xml activates this filter.
+ * sender could fill the log. The file logback.xml applies this filter to the loggers of JGroups.
  */
 public final class LogFlood extends Filter<ILoggingEvent> {
     private static final int MAX_LINES = 20;
@@ -20,9 +20,7 @@ public final class LogFlood extends Filter<ILoggingEvent> {
 
     @Override
     public synchronized FilterReply decide(ILoggingEvent event) {
-        if (!event.getLoggerName().startsWith("org.jgroups")) {
-            return FilterReply.NEUTRAL;
-        }
+
         if (isHarmless(event.getFormattedMessage())) {
             return FilterReply.DENY;
         }

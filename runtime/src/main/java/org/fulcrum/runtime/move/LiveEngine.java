@@ -100,11 +100,11 @@ public final class LiveEngine implements Engine {
                         ? engineStop.forceHome(process)
                         : bringHome.apply(process.pid()));
         Recovery recovery = new Recovery(context, processes, hostEvents);
-        recovery.run();
-        postOffice = new PostOffice(
-                settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
         examination = new Examination(settings, peers, pauseEstimate, fileComparisons, processes::awayCount);
         performer = new MovePerformer(settings, context, examination, hostEvents, recovery, processes);
+        recovery.run(); // a recovered body may ask to come home at once, which needs the performer
+        postOffice = new PostOffice(
+                settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
         warmUp = settings.warmUp()
                 ? Optional.of(WarmUp.start(
                         hashes,

@@ -37,7 +37,7 @@ final class NodePrograms extends VBox {
         table.addHomeColumn(62, palette, program -> program.key().home());
         table.addNumberColumn(
                 "PID", 68, program -> Integer.toString(program.key().pid()));
-        table.addColumn("State", 76, program -> node == null ? "" : node.role(program));
+        table.addColumn("State", 96, program -> node == null ? "" : node.role(program));
         table.addNumberColumn("CPU", 58, program -> program.figure(p -> Formats.percent(p.cpuPercent())));
         table.addNumberColumn("Memory", 78, program -> program.figure(p -> Formats.bytes(p.residentBytes())));
         table.onSelection(this::updateButton);

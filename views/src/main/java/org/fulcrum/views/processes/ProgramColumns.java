@@ -39,7 +39,7 @@ final class ProgramColumns {
         sortable(
                 table.addColumn("Runs on", 76, ProgramEntry::node),
                 Comparator.comparing(ProgramEntry::node, NameOrder.INSTANCE));
-        text("State", 78, ProgramEntry::state);
+        text("State", 96, ProgramEntry::state);
         text("User", 60, p -> PlainText.of(p.user()));
         number("CPU", 62, p -> Formats.percent(p.cpuPercent()), p -> asShown(p.cpuPercent()));
         number("Memory", 78, p -> Formats.bytes(p.residentBytes()), p -> (double) p.residentBytes());

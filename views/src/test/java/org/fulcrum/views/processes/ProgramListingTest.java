@@ -1,6 +1,7 @@
 package org.fulcrum.views.processes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.Comparator;
 import java.util.List;
@@ -10,9 +11,12 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.SwitchOff;
 import org.junit.jupiter.api.Test;
 
 class ProgramListingTest {
+
     private static final Comparator<ProgramEntry> BY_NODE = Comparator.comparing(ProgramEntry::node);
 
     private ProgramListing listing = ProgramListing.EMPTY;
@@ -54,5 +58,24 @@ class ProgramListingTest {
                 list(false, running("n1", "n3").losses(death)));
         assertEquals("3 programs, 2 lost", listing.summary());
         assertEquals(List.of("1 at home"), list(false, running("n1")));
+    }
+
+    @Test
+    void programsOfASilentNodeAreUnreachableAndNotLost() {
+        NodeLoss death = Samples.death("n2", Samples.process("n2", 9, "n2"));
+        NodeLoss silent = new NodeLoss("n2", "a", death.since(), false, List.of(), true, death.programs());
+        SnapshotIndex cluster = new SnapshotIndex(new ClusterBuilder()
+                .processes(Samples.process("n1", 1, "n2"), Samples.process("n1", 2, "n1"))
+                .losses(silent)
+                .build());
+
+        ProgramListing listing =
+                ProgramListing.of(cluster, program -> true, ProgramListing.BY_HOME, ProgramListing.EMPTY.rows(), false);
+
+        assertEquals("3 programs, 2 unreachable", listing.summary());
+        assertEquals(
+                List.of("unreachable", "unreachable", "at home"),
+                listing.rows().list().stream().map(ProgramEntry::state).toList());
+        assertFalse(SwitchOff.isSafe(cluster, "n1"));
     }
 }

@@ -46,7 +46,7 @@ record Loss(
     static final long NEVER = Long.MAX_VALUE;
 
     /** Max number of programs in each of the two lists. */
-    static final int MAX_PROGRAMS = 512;
+    static final int MAX_PROGRAMS = NodeLoss.MAX_PROGRAMS;
 
     /** Of two losses of the same node, the greater one applies. */
     static final Comparator<Loss> ORDER = Comparator.comparingLong(Loss::incarnation)
