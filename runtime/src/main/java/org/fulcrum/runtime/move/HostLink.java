@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.FrameStream;
@@ -37,6 +38,7 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     private volatile String breakCause = "";
     private volatile String homeCause = "";
     private volatile int endStatus;
+    private volatile int protocol = NodeRelease.CURRENT.maxProtocol();
     private long lastOrder;
 
     /** Receives the events that a host reports without a request. */
@@ -109,6 +111,11 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     /** Returns whether the move that opened this link was committed. */
     boolean hasLiveCopy() {
         return hasLiveCopy;
+    }
+
+    /** Sets the version of the protocol in which the host serves the body. */
+    void setProtocol(int version) {
+        protocol = version;
     }
 
     /** Sets whether a deputy loop reads the stream. */
@@ -256,7 +263,7 @@ final class HostLink implements DeputyLoop.Listener, AutoCloseable {
         send(Frames.STOP, Wire.texts(List.copyOf(missing)));
         try {
             FrameReader image = new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS));
-            CapturedProcess sent = ImageCodec.capturedProcess(image);
+            CapturedProcess sent = ImageCodec.capturedProcess(image, protocol);
             return new CapturedProcess(
                     HostImage.checked(pid, sent.image(), before, server.isFromOtherSite(stream)),
                     sent.pageRuns(),

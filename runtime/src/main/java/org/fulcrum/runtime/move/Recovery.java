@@ -208,6 +208,7 @@ final class Recovery {
         process.settingsWatch().expectCurrent(deputy.mirrors().all().keySet());
         DeputyLoop loop = DeputyLoops.create(process, deputy, link, context, location.stage() == Stage.PARKING);
         ManagedProcess.Away away = new ManagedProcess.Away(deputy, loop, link, entry.image(), parked);
+        link.setProtocol(host.protocol());
         process.setAway(away);
         loop.start();
         if (host.frozen()) {

@@ -8,6 +8,7 @@ import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.OpenMemory;
@@ -53,13 +54,19 @@ public final class ImageCodec {
 
     /** Decodes a captured process that a move has sent. */
     public static CapturedProcess capturedProcess(FrameReader r) throws FrameException {
+        return capturedProcess(r, NodeRelease.CURRENT.maxProtocol());
+    }
+
+    /** Decodes a captured process in a version of the protocol. A host of release 0.1 can still send a program home. */
+    public static CapturedProcess capturedProcess(FrameReader r, int protocol) throws FrameException {
+
         ResourceUsage whole = usage(r);
         Map<Integer, ResourceUsage> threads = new HashMap<>();
         for (int i = Wire.count(r, ResourceUsage.COUNTS * Long.BYTES); i > 0; i--) {
             threads.put(r.int32(), usage(r));
         }
         MemoryPeaks peaks = new MemoryPeaks(r.int64(), r.int64());
-        CapturedProcess c = state(r, true);
+        CapturedProcess c = state(r, true, protocol <= NodeRelease.V0_1.maxProtocol());
         List<ThreadTimer> timers = new ArrayList<>();
         for (int i = Wire.count(r, TIMER_BYTES); i > 0; i--) {
             timers.add(new ThreadTimer(r.int32(), r.int32(), r.int32(), r.int64(), r.int32(), r.int64(), r.int64()));
@@ -125,9 +132,9 @@ public final class ImageCodec {
         return runs;
     }
 
-    private static PageRuns pageRuns(FrameReader r) throws FrameException {
+    private static PageRuns pageRuns(FrameReader r, boolean isRelease01) throws FrameException {
         try {
-            return PageRuns.decode(r.bytes(MAX_BYTES));
+            return isRelease01 ? PageRuns.of(runs(r).toArray(PageRun[]::new)) : PageRuns.decode(r.bytes(MAX_BYTES));
         } catch (IllegalArgumentException e) {
             throw new FrameException(FrameException.Problem.BAD_VALUE, "invalid list of pages: " + e.getMessage());
         }
@@ -185,12 +192,13 @@ public final class ImageCodec {
      * @param withScheduling whether the image contains the scheduling settings of the threads
      */
     public static ProcessImage journalImage(FrameReader r, boolean withScheduling) throws FrameException {
-        ProcessImage image = state(r, withScheduling).image();
+        ProcessImage image = state(r, withScheduling, false).image();
         r.requireEnd();
         return image;
     }
 
-    private static CapturedProcess state(FrameReader r, boolean withScheduling) throws FrameException {
+    private static CapturedProcess state(FrameReader r, boolean withScheduling, boolean isRelease01)
+            throws FrameException {
         int pid = r.int32();
         long base = r.int64();
         int slots = r.int32();
@@ -207,7 +215,7 @@ public final class ImageCodec {
         byte[] auxv = r.bytes(Wire.MAX_BLOCK_BYTES);
         List<byte[]> pending = blocks(r);
         String name = r.string(Wire.MAX_TEXT_BYTES);
-        PageRuns runs = pageRuns(r);
+        PageRuns runs = pageRuns(r, isRelease01);
         List<Vma> whole = mappings(r);
         for (int i = 0; withScheduling && i < threads.size(); i++) {
             threads.set(i, threads.get(i).withScheduling(scheduling(r)));
