@@ -315,9 +315,11 @@ public final class FrameStream implements AutoCloseable {
             end = 0;
             consumed = 0;
         }
-        if (sendLock.tryLock()) {
+        socket.tls().ifPresent(TlsLayer::shrinkInput);
+if (sendLock.tryLock()) {
             try {
                 outgoing = outgoing.shrunkTo(FIRST_BUFFER_BYTES);
+socket.tls().ifPresent(TlsLayer::shrinkOutput);
             } finally {
                 sendLock.unlock();
             }

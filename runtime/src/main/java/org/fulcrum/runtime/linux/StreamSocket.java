@@ -366,4 +366,7 @@ public final class StreamSocket implements AutoCloseable {
             throw new IOException(action + ": " + Errno.name((int) -result));
         }
     }
+
+/** Returns the layer that encrypts the connection, if there is one. */
+Optional<TlsLayer> tls() { return Optional.ofNullable(tls); }
 }

@@ -39,7 +39,12 @@ final class TlsLayer {
      */
     private final ByteArrayOutputStream replies = new ByteArrayOutputStream();
 
-    TlsLayer(StreamSocket socket, SSLEngine engine) {
+    /** True while more than one record's space of a buffer may be in memory. */
+private boolean receivedMuch = true;
+
+private boolean sentMuch = true;
+
+TlsLayer(StreamSocket socket, SSLEngine engine) {
         this.socket = socket;
         this.engine = engine;
     }
@@ -124,6 +129,7 @@ final class TlsLayer {
         int end = received.limit();
         int got = socket.readRaw(receivedMemory.at(end), BUFFER_BYTES - end, wait);
         received.limit(end + Math.max(got, 0));
+receivedMuch |= received.limit() > RECORD_BYTES;
         return got;
     }
 
@@ -179,10 +185,17 @@ final class TlsLayer {
     private void flush() throws IOException {
         int length = unsent.position();
         unsent.clear();
+sentMuch |= length > RECORD_BYTES;
         socket.writeRaw(unsentMemory.address(), length, false);
     }
 
-    private static SSLEngineResult check(SSLEngineResult result) throws IOException {
+    /** Frees the pages of the buffer for reading, if it is empty. No thread may read meanwhile. */
+void shrinkInput() { if (receivedMuch && !received.hasRemaining()) { receivedMuch = false; receivedMemory.discard(); } }
+
+/** Frees the pages of the buffer for writing, if it is empty. No thread may write meanwhile. */
+void shrinkOutput() { if (sentMuch && unsent.position() == 0) { sentMuch = false; unsentMemory.discard(); } }
+
+private static SSLEngineResult check(SSLEngineResult result) throws IOException {
         return switch (result.getStatus()) {
             case OK -> result;
             case CLOSED -> throw new EOFException("the TLS connection is closed");

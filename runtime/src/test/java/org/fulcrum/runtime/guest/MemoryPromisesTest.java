@@ -32,7 +32,7 @@ class MemoryPromisesTest {
 
     @Test
     void offerExpiresIfMoveDoesNotBegin() {
-        MemoryPromises.Promise unused = promises.offer(600, 60_000);
+        promises.offer(600, 60_000);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(59));
         assertEquals(1, promises.offerCount());
         assertEquals(400, promises.unpromised(this::free));
@@ -42,7 +42,7 @@ class MemoryPromisesTest {
 
     @Test
     void grownProgramGetsOnlyMemoryThatIsNotPromisedToOthers() {
-        MemoryPromises.Promise unused = promises.promise(600);
+        promises.promise(600);
         MemoryPromises.Promise grown = promises.promise(100);
         assertFalse(grown.raise(401, this::free));
         assertTrue(grown.raise(400, this::free));

@@ -23,8 +23,8 @@ import org.fulcrum.runtime.linux.ThreadTimes;
  * children's time over all processes therefore does not shrink when a process ends. Not thread-safe.
  */
 final class NodeDemand {
-    /** Max number of processes and threads that are checked in one reading. */
-    static final int MAX_THREADS = 4096;
+    /** Max number of processes that are checked in one reading. */
+    static final int MAX_PROCESSES = 4096;
 
     /**
      * Number of processes up to which each reading checks all of them, at about 25 µs per process. With N times as many
@@ -90,7 +90,7 @@ final class NodeDemand {
                 if (skipped) {
                     sum.ticks += earlier.get().cpuTicks + earlier.get().childTicks;
                     sum.current.put(pid, earlier.get());
-                } else if (++sum.checked <= MAX_THREADS) {
+                } else if (++sum.checked <= MAX_PROCESSES) {
                     add(pid, earlier, process, sum);
                 }
             }
@@ -120,7 +120,7 @@ final class NodeDemand {
         boolean idle = !ran && sameProcess.get().childTicks == stat.childTicks();
         if (ran) {
             sum.times = sum.times.plus(times.sinceLast(directory));
-            sum.checked += stat.threads();
+            
         }
         sum.current.put(pid, new ProcessTicks(stat.startTicks(), stat.cpuTicks(), stat.childTicks(), idle, times));
     }

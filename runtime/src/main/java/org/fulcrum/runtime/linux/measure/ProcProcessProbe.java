@@ -16,8 +16,7 @@ import org.fulcrum.runtime.platform.ProcessProbe;
 import org.fulcrum.runtime.platform.ProcessReading;
 
 /**
- * Measures processes from {@code /proc/PID/{stat,cmdline}} and {@code /proc/PID/task/TID/schedstat}. It makes three
- * small reads per process and one per thread. While anything is swapped out, it also reads {@code status} of each
+ * Measures processes from {@code /proc/PID/{stat,cmdline}} and {@code /proc/PID/task/TID/schedstat}. It reads {@code stat} of each process, and the other files only if the process has been active. While anything is swapped out, it also reads {@code status} of each
  * process. Not thread-safe.
  */
 public final class ProcProcessProbe implements ProcessProbe {
@@ -35,7 +34,10 @@ public final class ProcProcessProbe implements ProcessProbe {
         final ThreadTimes times = new ThreadTimes();
         final RecentRate rate;
         long cpuTicks;
-        long readNanos;
+long readNanos;
+String statLine = "";
+int owner;
+String command = "";
 
         ProcessHistory(long startTicks, long bornNanos) {
             this.startTicks = startTicks;
@@ -62,9 +64,10 @@ public final class ProcProcessProbe implements ProcessProbe {
         boolean swapped = isAnythingSwappedOut();
         for (int pid : pids) {
             Path directory = proc.resolve(Integer.toString(pid));
-            Optional<ProcStat> stat = ProcStat.parse(KernelFiles.read(directory.resolve("stat")));
+            String line = KernelFiles.read(directory.resolve("stat"));
+Optional<ProcStat> stat = ProcStat.parse(line);
             long swappedBytes = swapped ? swappedBytes(directory) : 0;
-            stat.ifPresent(s -> readings.put(pid, reading(pid, directory, s, swappedBytes, uptimeMillis, current)));
+            stat.ifPresent(s -> readings.put(pid, reading(pid, directory, line, s, swappedBytes, uptimeMillis, current)));
         }
         histories = current;
         return readings;
@@ -82,8 +85,7 @@ public final class ProcProcessProbe implements ProcessProbe {
 
     private ProcessReading reading(
             int pid,
-            Path directory,
-            ProcStat stat,
+            Path directory, String statLine, ProcStat stat,
             long swappedBytes,
             long uptimeMillis,
             Map<Integer, ProcessHistory> current) {
@@ -98,12 +100,14 @@ public final class ProcProcessProbe implements ProcessProbe {
         long usedTicks = Math.max(0, stat.cpuTicks() - history.cpuTicks);
         double seconds = (now - history.readNanos) / 1e9;
         double percent = same && seconds > 0 ? usedTicks / TICKS_PER_SECOND / seconds * 100 : 0;
-        double demand = history.rate.add(now, demandNanos(history, directory, usedTicks * ThreadTimes.TICK_NANOS));
+        // The line contains the name, the times, the page faults and the memory of the process.
+boolean isActive = stat.isRunnable() || !statLine.equals(history.statLine);
+if (isActive) { history.statLine = statLine; history.owner = owner(directory); history.command = CommandLine.of(directory); }
+double demand = history.rate.add(now, isActive ? demandNanos(history, directory, usedTicks * ThreadTimes.TICK_NANOS) : 0);
         history.cpuTicks = stat.cpuTicks();
         history.readNanos = now;
         return new ProcessReading(
-                owner(directory),
-                CommandLine.of(directory),
+                history.owner, history.command,
                 stat.threads(),
                 percent,
                 demand,
