@@ -316,10 +316,10 @@ public final class FrameStream implements AutoCloseable {
             consumed = 0;
         }
         socket.tls().ifPresent(TlsLayer::shrinkInput);
-if (sendLock.tryLock()) {
+        if (sendLock.tryLock()) {
             try {
                 outgoing = outgoing.shrunkTo(FIRST_BUFFER_BYTES);
-socket.tls().ifPresent(TlsLayer::shrinkOutput);
+                socket.tls().ifPresent(TlsLayer::shrinkOutput);
             } finally {
                 sendLock.unlock();
             }

@@ -26,21 +26,28 @@ public final class KernelText {
      * Returns the number after a key, as in memory.stat ({@code key value}) and /proc/meminfo ({@code Key: value kB}).
      */
     public static OptionalLong field(String text, String key) {
-return value(text, key + " ").or(() -> value(text, key + "\t")).map(value -> number(firstWord(value.strip()))).orElse(OptionalLong.empty());
-}
+        return value(text, key + " ")
+                .or(() -> value(text, key + "\t"))
+                .map(value -> number(firstWord(value.strip())))
+                .orElse(OptionalLong.empty());
+    }
 
-/** Returns the rest of the first line that begins with a key. */
-static Optional<String> value(String text, String key) {
-int at = text.indexOf(key);
-while (at > 0 && text.charAt(at - 1) != '\n') { at = text.indexOf(key, at + 1); }
-int end = text.indexOf('\n', at);
-return at < 0 ? Optional.empty() : Optional.of(text.substring(at + key.length(), end < 0 ? text.length() : end));
-}
+    /** Returns the rest of the first line that begins with a key. */
+    static Optional<String> value(String text, String key) {
+        int at = text.indexOf(key);
+        while (at > 0 && text.charAt(at - 1) != '\n') {
+            at = text.indexOf(key, at + 1);
+        }
+        int end = text.indexOf('\n', at);
+        return at < 0
+                ? Optional.empty()
+                : Optional.of(text.substring(at + key.length(), end < 0 ? text.length() : end));
+    }
 
-private static String firstWord(String words) {
-int end = words.indexOf(' ');
-return end < 0 ? words : words.substring(0, end);
-}
+    private static String firstWord(String words) {
+        int end = words.indexOf(' ');
+        return end < 0 ? words : words.substring(0, end);
+    }
 
     /**
      * Returns the number of processors that a {@code cpu.max} file of cgroup v2 allows ({@code QUOTA PERIOD}); empty

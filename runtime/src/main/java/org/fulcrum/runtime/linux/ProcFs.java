@@ -177,8 +177,8 @@ public final class ProcFs {
     }
 
     private static Optional<String> statusValue(String status, String key) {
-return KernelText.value(status, key + ":").map(String::strip);
-}
+        return KernelText.value(status, key + ":").map(String::strip);
+    }
 
     /** Returns whether the kernel may give a process transparent huge pages (PR_SET_THP_DISABLE). */
     static boolean allowsHugePages(int pid) {

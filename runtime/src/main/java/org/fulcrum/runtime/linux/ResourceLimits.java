@@ -30,7 +30,7 @@ public final class ResourceLimits {
     static final int RLIMIT_NOFILE = 7;
     private static final long UNLIMITED = -1;
     private static final int NAME_COLUMNS = 26;
-private static final int VALUE_COLUMNS = 21;
+    private static final int VALUE_COLUMNS = 21;
     private static final int LIMIT_BYTES = 16;
     private static final long SECOND_NANOS = 1_000_000_000;
 
@@ -80,14 +80,16 @@ private static final int VALUE_COLUMNS = 21;
     public static List<Long> all(int pid) {
         // Do not use prlimit(2): it needs CAP_SYS_RESOURCE if the program has just changed its user.
         List<Long> limits = new ArrayList<>();
-ProcFs.text(pid, "limits").orElse("").lines().skip(1).forEach(line -> {
-limits.add(limit(line.substring(NAME_COLUMNS, NAME_COLUMNS + VALUE_COLUMNS).strip()));
-limits.add(limit(line.substring(NAME_COLUMNS + VALUE_COLUMNS, NAME_COLUMNS + 2 * VALUE_COLUMNS).strip()));
-});
-return List.copyOf(limits);
-}
+        ProcFs.text(pid, "limits").orElse("").lines().skip(1).forEach(line -> {
+            limits.add(limit(
+                    line.substring(NAME_COLUMNS, NAME_COLUMNS + VALUE_COLUMNS).strip()));
+            limits.add(limit(line.substring(NAME_COLUMNS + VALUE_COLUMNS, NAME_COLUMNS + 2 * VALUE_COLUMNS)
+                    .strip()));
+        });
+        return List.copyOf(limits);
+    }
 
-/**
+    /**
      * Returns whether two results of {@link #all} differ in a limit that the deputy alone does not enforce. These are
      * the limits of the body, and RLIMIT_FSIZE, because home's runtime writes for a deputy without this limit.
      */

@@ -367,6 +367,8 @@ public final class StreamSocket implements AutoCloseable {
         }
     }
 
-/** Returns the layer that encrypts the connection, if there is one. */
-Optional<TlsLayer> tls() { return Optional.ofNullable(tls); }
+    /** Returns the layer that encrypts the connection, if there is one. */
+    Optional<TlsLayer> tls() {
+        return Optional.ofNullable(tls);
+    }
 }

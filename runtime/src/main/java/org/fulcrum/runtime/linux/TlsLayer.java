@@ -40,11 +40,11 @@ final class TlsLayer {
     private final ByteArrayOutputStream replies = new ByteArrayOutputStream();
 
     /** True while more than one record's space of a buffer may be in memory. */
-private boolean receivedMuch = true;
+    private boolean receivedMuch = true;
 
-private boolean sentMuch = true;
+    private boolean sentMuch = true;
 
-TlsLayer(StreamSocket socket, SSLEngine engine) {
+    TlsLayer(StreamSocket socket, SSLEngine engine) {
         this.socket = socket;
         this.engine = engine;
     }
@@ -129,7 +129,7 @@ TlsLayer(StreamSocket socket, SSLEngine engine) {
         int end = received.limit();
         int got = socket.readRaw(receivedMemory.at(end), BUFFER_BYTES - end, wait);
         received.limit(end + Math.max(got, 0));
-receivedMuch |= received.limit() > RECORD_BYTES;
+        receivedMuch |= received.limit() > RECORD_BYTES;
         return got;
     }
 
@@ -185,17 +185,27 @@ receivedMuch |= received.limit() > RECORD_BYTES;
     private void flush() throws IOException {
         int length = unsent.position();
         unsent.clear();
-sentMuch |= length > RECORD_BYTES;
+        sentMuch |= length > RECORD_BYTES;
         socket.writeRaw(unsentMemory.address(), length, false);
     }
 
     /** Frees the pages of the buffer for reading, if it is empty. No thread may read meanwhile. */
-void shrinkInput() { if (receivedMuch && !received.hasRemaining()) { receivedMuch = false; receivedMemory.discard(); } }
+    void shrinkInput() {
+        if (receivedMuch && !received.hasRemaining()) {
+            receivedMuch = false;
+            receivedMemory.discard();
+        }
+    }
 
-/** Frees the pages of the buffer for writing, if it is empty. No thread may write meanwhile. */
-void shrinkOutput() { if (sentMuch && unsent.position() == 0) { sentMuch = false; unsentMemory.discard(); } }
+    /** Frees the pages of the buffer for writing, if it is empty. No thread may write meanwhile. */
+    void shrinkOutput() {
+        if (sentMuch && unsent.position() == 0) {
+            sentMuch = false;
+            unsentMemory.discard();
+        }
+    }
 
-private static SSLEngineResult check(SSLEngineResult result) throws IOException {
+    private static SSLEngineResult check(SSLEngineResult result) throws IOException {
         return switch (result.getStatus()) {
             case OK -> result;
             case CLOSED -> throw new EOFException("the TLS connection is closed");

@@ -120,7 +120,6 @@ final class NodeDemand {
         boolean idle = !ran && sameProcess.get().childTicks == stat.childTicks();
         if (ran) {
             sum.times = sum.times.plus(times.sinceLast(directory));
-            
         }
         sum.current.put(pid, new ProcessTicks(stat.startTicks(), stat.cpuTicks(), stat.childTicks(), idle, times));
     }

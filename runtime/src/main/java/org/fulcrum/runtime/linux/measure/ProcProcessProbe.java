@@ -16,8 +16,9 @@ import org.fulcrum.runtime.platform.ProcessProbe;
 import org.fulcrum.runtime.platform.ProcessReading;
 
 /**
- * Measures processes from {@code /proc/PID/{stat,cmdline}} and {@code /proc/PID/task/TID/schedstat}. It reads {@code stat} of each process, and the other files only if the process has been active. While anything is swapped out, it also reads {@code status} of each
- * process. Not thread-safe.
+ * Measures processes from {@code /proc/PID/{stat,cmdline}} and {@code /proc/PID/task/TID/schedstat}. It reads
+ * {@code stat} of each process, and the other files only if the process has been active. While anything is swapped out,
+ * it also reads {@code status} of each process. Not thread-safe.
  */
 public final class ProcProcessProbe implements ProcessProbe {
     private static final double TICKS_PER_SECOND = 100;
@@ -34,10 +35,10 @@ public final class ProcProcessProbe implements ProcessProbe {
         final ThreadTimes times = new ThreadTimes();
         final RecentRate rate;
         long cpuTicks;
-long readNanos;
-String statLine = "";
-int owner;
-String command = "";
+        long readNanos;
+        String statLine = "";
+        int owner;
+        String command = "";
 
         ProcessHistory(long startTicks, long bornNanos) {
             this.startTicks = startTicks;
@@ -65,9 +66,10 @@ String command = "";
         for (int pid : pids) {
             Path directory = proc.resolve(Integer.toString(pid));
             String line = KernelFiles.read(directory.resolve("stat"));
-Optional<ProcStat> stat = ProcStat.parse(line);
+            Optional<ProcStat> stat = ProcStat.parse(line);
             long swappedBytes = swapped ? swappedBytes(directory) : 0;
-            stat.ifPresent(s -> readings.put(pid, reading(pid, directory, line, s, swappedBytes, uptimeMillis, current)));
+            stat.ifPresent(
+                    s -> readings.put(pid, reading(pid, directory, line, s, swappedBytes, uptimeMillis, current)));
         }
         histories = current;
         return readings;
@@ -85,7 +87,9 @@ Optional<ProcStat> stat = ProcStat.parse(line);
 
     private ProcessReading reading(
             int pid,
-            Path directory, String statLine, ProcStat stat,
+            Path directory,
+            String statLine,
+            ProcStat stat,
             long swappedBytes,
             long uptimeMillis,
             Map<Integer, ProcessHistory> current) {
@@ -101,13 +105,19 @@ Optional<ProcStat> stat = ProcStat.parse(line);
         double seconds = (now - history.readNanos) / 1e9;
         double percent = same && seconds > 0 ? usedTicks / TICKS_PER_SECOND / seconds * 100 : 0;
         // The line contains the name, the times, the page faults and the memory of the process.
-boolean isActive = stat.isRunnable() || !statLine.equals(history.statLine);
-if (isActive) { history.statLine = statLine; history.owner = owner(directory); history.command = CommandLine.of(directory); }
-double demand = history.rate.add(now, isActive ? demandNanos(history, directory, usedTicks * ThreadTimes.TICK_NANOS) : 0);
+        boolean isActive = stat.isRunnable() || !statLine.equals(history.statLine);
+        if (isActive) {
+            history.statLine = statLine;
+            history.owner = owner(directory);
+            history.command = CommandLine.of(directory);
+        }
+        double demand = history.rate.add(
+                now, isActive ? demandNanos(history, directory, usedTicks * ThreadTimes.TICK_NANOS) : 0);
         history.cpuTicks = stat.cpuTicks();
         history.readNanos = now;
         return new ProcessReading(
-                history.owner, history.command,
+                history.owner,
+                history.command,
                 stat.threads(),
                 percent,
                 demand,

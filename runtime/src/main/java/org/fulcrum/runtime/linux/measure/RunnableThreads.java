@@ -22,13 +22,13 @@ final class RunnableThreads {
     private static final int MAX_THREADS = 4096;
 
     /** Min time between two readings, per thread that was read. So a node with many threads is read less often. */
-private static final long PAUSE_MILLIS_PER_THREAD = 2;
+    private static final long PAUSE_MILLIS_PER_THREAD = 2;
 
-private final Path proc;
+    private final Path proc;
     private final boolean wholeMachine;
     private final long self = ProcessHandle.current().pid();
     private double average;
-private long seenThreads;
+    private long seenThreads;
     private long readAtMillis = Long.MIN_VALUE;
 
     RunnableThreads(Path proc) {
@@ -40,8 +40,10 @@ private long seenThreads;
         if (wholeMachine) {
             return machineAverage();
         }
-        if (readAtMillis != Long.MIN_VALUE && nowMillis - readAtMillis < seenThreads * PAUSE_MILLIS_PER_THREAD) { return average; }
-int running = count();
+        if (readAtMillis != Long.MIN_VALUE && nowMillis - readAtMillis < seenThreads * PAUSE_MILLIS_PER_THREAD) {
+            return average;
+        }
+        int running = count();
         if (readAtMillis == Long.MIN_VALUE) {
             average = running;
         } else {
@@ -66,9 +68,10 @@ int running = count();
                 }
             }
         } catch (IOException | DirectoryIteratorException unreadable) {
-            return seenAndRunning[1]; }
-seenThreads = seenAndRunning[0];
-return seenAndRunning[1];
+            return seenAndRunning[1];
+        }
+        seenThreads = seenAndRunning[0];
+        return seenAndRunning[1];
     }
 
     private static void countThreads(Path process, int[] seenAndRunning) {
