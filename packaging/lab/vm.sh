@@ -7,6 +7,7 @@
 #
 # The processor is emulated, because machines for continuous integration often cannot run virtual machines. The emulated
 # processor is about ten times slower, and has fewer features than all processors of today.
+# The variable FULCRUM_LAB_VM_LACKS removes one more feature.
 set -euo pipefail
 
 here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
@@ -17,7 +18,7 @@ readonly packages=(qemu-system-x86 busybox-static cpio kmod e2fsprogs)
 readonly modules=(virtio_pci virtio_net virtio_blk virtiofs)
 readonly socket_seconds=30
 readonly kernel_options='console=ttyS0 quiet panic=-1 mitigations=off tsc=reliable'
-readonly emulation=(-accel 'tcg,thread=multi' -cpu 'max,-avx2,-bmi2,-mpx,-erms' -m "$memory_mib" -kernel "$boot/kernel"
+readonly emulation=(-accel 'tcg,thread=multi' -cpu "max,-avx2,-bmi2,-mpx,-erms${FULCRUM_LAB_VM_LACKS:+,-$FULCRUM_LAB_VM_LACKS}" -m "$memory_mib" -kernel "$boot/kernel"
   -initrd "$boot/initrd" -device 'virtio-net-pci,netdev=net' -display none -no-reboot)
 
 prepare() {

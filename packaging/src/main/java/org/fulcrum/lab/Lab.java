@@ -79,9 +79,14 @@ public final class Lab implements AutoCloseable {
 
     /** Starts a lab in which the node {@code machine} is a virtual machine with its own kernel and processor. */
     public static Lab upWithVm(String name, int nodes, String machine) {
+        return upWithVm(name, nodes, machine, Map.of());
+    }
+
+    /** Starts a lab with a virtual machine, and with additional environment variables for its script. */
+    public static Lab upWithVm(String name, int nodes, String machine, Map<String, String> environment) {
         List<String> words = nodeArguments(nodes);
         words.addAll(List.of("--vm", machine));
-        return new Lab(name, Map.of()).bringUp(words);
+        return new Lab(name, environment).bringUp(words);
     }
 
     /**

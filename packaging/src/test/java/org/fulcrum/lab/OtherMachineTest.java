@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Map;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,7 +27,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OtherMachineTest {
-    private final Lab lab = Lab.upWithVm("t-machine", 2, "n2");
+    /** Protection keys come last in the XSAVE area. With them, the linker would reserve room for AVX-512 too. */
+    private final Lab lab = Lab.upWithVm("t-machine", 2, "n2", Map.of("FULCRUM_LAB_VM_LACKS", "pku"));
+
     private final Path program = lab.stateDirectory().resolve("late-binding");
 
     @BeforeAll

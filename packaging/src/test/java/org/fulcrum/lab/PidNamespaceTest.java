@@ -1,5 +1,7 @@
 package org.fulcrum.lab;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.List;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
@@ -69,6 +71,30 @@ class PidNamespaceTest {
     @ValueSource(strings = {OWN_PROC + "exec \"$@\"", "\"$@\"; exit"})
     void firstProcessAndProgramWithTheNodesProcKeepTheirIds(String start) throws Exception {
         run(start);
+    }
+
+    @SecondTier
+    @Test
+    void firstProcessSurvivesItsHomesRuntimeAndDiesOfAFault() throws Exception {
+        Process program = lab.startCommand("n1", "unshare", "--pid", "--fork", "/usr/bin/python3", "-u", "-c", """
+                import ctypes, os, threading
+                thread = threading.Thread(target=lambda: print(input(), threading.get_native_id()))
+                thread.start()
+                print(os.readlink("/proc/self"))
+                thread.join()
+                ctypes.string_at(0)
+                """);
+        int pid = Integer.parseInt(program.inputReader().readLine());
+        LabNode home = LabNode.of(lab, "n1");
+        home.adopt(pid);
+        assertEquals("moved", home.migrateWhenReady(pid, "n2").get("outcome").getAsString());
+        NodeRuntime runtime = new NodeRuntime(lab, "n1");
+        runtime.kill();
+        runtime.awaitEnd();
+        runtime.start("n1", "n2", "n3");
+        program.outputWriter().append("thread\n").flush();
+        assertEquals("thread 2", program.inputReader().readLine());
+        assertEquals(128 + 11, program.waitFor());
     }
 
     private void run(String start) throws Exception {

@@ -80,7 +80,7 @@ class RefusedMovesTest {
                 "shared file, a writable shared mapping of /tmp/shared, "
                         + "\"import mmap; f = open('/tmp/shared', 'w+b'); f.truncate(4096); m = mmap.mmap(f.fileno(), 4096)\"",
                 "process pool, Python's process pools, "
-                        + "\"import multiprocessing; s = multiprocessing.Semaphore()\"",
+                        + "\"import multiprocessing; s = multiprocessing.Semaphore(); ends = os.pipe(); os.fork() or (os.close(ends[1]), os.read(ends[0], 1), os._exit(0))\"",
                 "memory shared with a child, is shared with process, "
                         + "\"import mmap; m = mmap.mmap(-1, 4096); ends = os.pipe(); os.fork() or (os.close(ends[1]), os.read(ends[0], 1), os._exit(0))\"",
                 "io_uring, io_uring, "

@@ -10,7 +10,7 @@ import org.fulcrum.runtime.api.Reason;
  */
 enum Finding {
     /** The process is in state T or t (proc_pid_stat(5)). */
-    STOPPED("stopped", "the process is stopped by a signal or a debugger", "resume it with `kill -CONT` or `fg`"),
+    STOPPED("stopped", "the process is stopped by a signal", "resume it with `kill -CONT` or `fg`"),
     /** Another process traces the program (ptrace(2)). */
     TRACED("traced", "a debugger, `strace` or a similar program traces the process", "end the tracing"),
     /** The process is in seccomp mode 2, SECCOMP_MODE_FILTER. */
@@ -37,7 +37,10 @@ enum Finding {
     /** The process maps a file of hugetlbfs, or memory with MAP_HUGETLB. */
     HUGE_PAGES("huge-pages", "the process uses explicit huge pages", "use transparent huge pages, which can move"),
     /** The process has an io_uring mapped or open. */
-    IO_URING("io-uring", "the process uses io_uring", "turn io_uring off in the program"),
+    IO_URING(
+            "io-uring",
+            "the process uses io_uring",
+            "turn io_uring off in the program; start Julia and Node.js with `UV_USE_IO_URING=0`, as `run` does"),
     /** The process maps a file below /dev. */
     DEVICE(
             "device",
