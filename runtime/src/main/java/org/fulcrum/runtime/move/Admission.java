@@ -100,9 +100,10 @@ final class Admission {
             reasons.add(
                     cpu.mismatchAllowed()
                             ? Finding.CPU_FEATURES.warning(text + "the order allows the move anyway")
-                            : Finding.CPU_FEATURES.blocker(
-                                    text + "start it with `fulcrum run --portable` (Java also needs -XX:UseAVX), or"
-                                            + " accept the risk with `fulcrum migrate --allow-cpu-mismatch`"));
+                            : Finding.CPU_FEATURES.blocker(text
+                                    + "start it with `fulcrum run --portable` (Java also needs -XX:UseAVX; with NumPy"
+                                    + " before 1.25, the command must name Python or a Python script), or"
+                                    + " accept the risk with `fulcrum migrate --allow-cpu-mismatch`"));
         }
         List<String> withheld = missingFeatures(cpu.withheld());
         if (!withheld.isEmpty()) {
