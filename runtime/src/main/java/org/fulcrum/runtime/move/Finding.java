@@ -73,7 +73,7 @@ enum Finding {
     TOO_LARGE(
             "too-large",
             "the process has too many threads, mappings or ranges of pages, or too few free descriptors",
-            "see the limits below"),
+            "see docs/limits.md"),
     /** The home node cannot serve one more process that is away. */
     HOME_FULL(
             "home-full",

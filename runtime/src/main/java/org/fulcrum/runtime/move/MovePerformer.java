@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.move;
 
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -21,12 +22,35 @@ record MovePerformer(
         Examination examination,
         HostLink.Events events,
         Recovery recovery,
-        ManagedProcesses processes) {
+        ManagedProcesses processes,
+        Semaphore places) {
     private static final Logger LOG = LoggerFactory.getLogger(MovePerformer.class);
+
+    /**
+     * Max number of moves at a time; further moves wait, while their programs run. A node that stops orders hundreds of
+     * homecomings at once, and their steps would time out.
+     */
+    private static final int MAX_MOVES = 32;
+
+    MovePerformer(
+            EngineSettings settings,
+            MoveContext context,
+            Examination examination,
+            HostLink.Events events,
+            Recovery recovery,
+            ManagedProcesses processes) {
+        this(settings, context, examination, events, recovery, processes, new Semaphore(MAX_MOVES, true));
+    }
 
     /** Moves a process to a node, on the caller's thread. Removes the process if it has ended meanwhile. */
     MoveResult perform(ManagedProcess process, String node, MoveProgress progress, MoveOrder order) {
-        MoveResult result = attempt(process, node, progress, order);
+        MoveResult result;
+        places.acquireUninterruptibly();
+        try {
+            result = attempt(process, node, progress, order);
+        } finally {
+            places.release();
+        }
         if (process.state() == State.LOST) {
             return result.succeeded()
                     ? result

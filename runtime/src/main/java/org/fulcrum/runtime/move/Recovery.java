@@ -3,8 +3,10 @@ package org.fulcrum.runtime.move;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -42,6 +44,7 @@ final class Recovery {
 
     private static final long RETRY_MILLIS = 500;
     private static final int REPAIR_ATTEMPTS = 10;
+    private static final int TAKEOVERS_PER_NODE = 32;
 
     private final MoveContext context;
     private final Journal journal;
@@ -49,8 +52,13 @@ final class Recovery {
     private final ManagedProcesses processes;
     private final HostLink.Events events;
 
-    /** Limits the takeovers in progress. A host drops connections if more than 128 handshakes are unfinished. */
-    private final Semaphore places = new Semaphore(64);
+    /**
+     * Limits the takeovers in progress, by node. A host drops connections if more than 128 handshakes are unfinished.
+     */
+    private final Map<String, Semaphore> places = new ConcurrentHashMap<>();
+
+    /** The {@link System#nanoTime} since which a host has accepted no connection. Its programs share one timeout. */
+    private final Map<String, Long> silentSince = new ConcurrentHashMap<>();
 
     Recovery(MoveContext context, ManagedProcesses processes, HostLink.Events events) {
         this.context = context;
@@ -91,12 +99,13 @@ final class Recovery {
     }
 
     private Thread startTakeOver(Journal.Entry entry) {
-        places.acquireUninterruptibly();
+        Semaphore place = places.computeIfAbsent(entry.node(""), node -> new Semaphore(TAKEOVERS_PER_NODE));
         return Thread.ofPlatform().daemon().name("recovery " + entry.pid()).start(() -> {
+            place.acquireUninterruptibly();
             try {
                 takeOver(entry);
             } finally {
-                places.release();
+                place.release();
             }
         });
     }
@@ -129,6 +138,7 @@ final class Recovery {
      * runs, has ended or is lost. The caller must end the move.
      */
     void repair(ManagedProcess process) {
+        silentSince.clear();
         for (int attempt = 1; process.survives(); attempt++) {
             try {
                 Journal.Entry entry = journal.read(process.pid());
@@ -250,16 +260,19 @@ final class Recovery {
     }
 
     private FrameStream connect(Journal.AwayLocation location) throws IOException {
-        long deadline = System.nanoTime() + HOST_TIMEOUT_MILLIS * 1_000_000;
+        long deadline = silentSince.computeIfAbsent(location.node(), node -> System.nanoTime())
+                + HOST_TIMEOUT_MILLIS * 1_000_000;
         while (true) {
             try {
-                return context.server()
+                FrameStream stream = context.server()
                         .client()
                         .reattach(
                                 location.address().host(),
                                 location.address().port(),
                                 location.address().token(),
                                 Clocks.now().boot());
+                silentSince.remove(location.node());
+                return stream;
             } catch (IOException e) {
                 if (e instanceof StreamServer.Refused && !(e.getCause() instanceof SSLException)
                         || e instanceof ConnectException
