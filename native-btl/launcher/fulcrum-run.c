@@ -89,14 +89,17 @@ static bool send_request(const struct conversation *connection, const struct opt
 	char question[192];
 	char home[32] = "";
 	char cpu[32] = "";
+	char numpy[32] = "";
 	int length;
 
 	if (options->cpu != NULL)
 		snprintf(cpu, sizeof(cpu), ",\"cpu\":\"%s\"", options->cpu);
 	if (options->home != NULL)
 		snprintf(home, sizeof(home), ",\"home\":\"%s\"", options->home);
-	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld,\"numpy\":%d%s%s%s%s%s}\n",
-			  (long)getpid(), options->numpy,
+	if (options->numpy != 0)
+		snprintf(numpy, sizeof(numpy), ",\"numpy\":%d", options->numpy);
+	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld%s%s%s%s%s%s}\n",
+			  (long)getpid(), numpy,
 			  options->automatic ? "" : ",\"auto\":false", options->best ? ",\"best\":true" : "",
 			  options->other_clusters ? ",\"others\":true" : "", cpu, home);
 
