@@ -50,7 +50,7 @@ class CallBuffersTest {
         "large-peek, n1",
         "vector-of-values, n1",
         "short-address, n1",
-        "own-memory, n1"
+        "own-memory, n2"
     })
     void resultsOnAHostAreThoseAtHome(String name, String lastNode) throws Exception {
         Process unmoved = lab.startCommand("n1", program, name);
