@@ -86,7 +86,7 @@ class InstalledFilesTest {
     void runPassesEnvironmentSignalsAndDescriptorsOn() {
         String caller = "env -i --ignore-signal=INT,CHLD --block-signal=USR1 odd.name=1 IFS=x 7</etc/passwd ";
         for (String program : List.of(
-                "env | grep -vE '^(FULCRUM_|PMIX_|UV_USE_IO_URING=0$|SSS_NSS_USE_MEMCACHE=NO$)'",
+                "env | grep -vE '^(FULCRUM_|PMIX_|UV_USE_IO_URING=0$)'",
                 "grep -E 'Sig(Blk|Ign)' /proc/self/status",
                 "ls /proc/self/fd")) {
             assertEquals(server.run(caller + program), server.run(caller + "fulcrum run --native -- " + program));

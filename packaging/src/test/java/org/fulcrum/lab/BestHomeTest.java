@@ -163,6 +163,7 @@ class BestHomeTest {
         }
     }
 
+    @SecondTier
     @Test
     void scriptWritesToTheLogWhileTheJobAndItsChildWrite() {
         assertEquals("job\ntrap\nend\nscript\nchild", output("""
@@ -183,6 +184,7 @@ class BestHomeTest {
         assertEquals("4", output(jobs + "jobs4 9999 10 200 >long; sort -u long | wc -l"));
     }
 
+    @SecondTier
     @Test
     void otherEndOfAPipeNoticesThatTheJobHasClosedIt() {
         assertEquals("n2\nend", output("""
@@ -191,6 +193,7 @@ class BestHomeTest {
         assertEquals("141", output("{ yes; echo $? >closed; } | $RUN sh -c 'exec <&-; cat closed'"));
     }
 
+    @SecondTier
     @Test
     void jobLeadsAGroupOnlyIfItsLauncherDoes() {
         String leads = "$RUN perl -e 'print getpgrp == $$ ? 1 : 0'";

@@ -88,6 +88,7 @@ class FileLocksTest {
                 """);
     }
 
+    @SecondTier
     @Test
     void homecomingKeepsLocksOnFilesThatItMapsAgain() throws Exception {
         SelfMovingScript.run(lab, HELPERS + """

@@ -42,6 +42,7 @@ class OrdinaryProgramsTest {
                 """);
     }
 
+    @SecondTier
     @Test
     void refusalAndHomecomingNameEachFileOnce() throws Exception {
         SelfMovingScript.run(lab, """
@@ -55,6 +56,7 @@ class OrdinaryProgramsTest {
     }
 
     /** Julia writes compiled code in this way. */
+    @SecondTier
     @Test
     void programWritesItsReadOnlyMemoryWithoutComingHome() throws Exception {
         SelfMovingScript.run(lab, """

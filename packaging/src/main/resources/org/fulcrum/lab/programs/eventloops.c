@@ -192,7 +192,7 @@ static void *waiting(void *rounds)
 	sigdelset(&admits, SIGCHLD);
 	CHECK(pthread_sigmask(SIG_SETMASK, &blocked, NULL) == 0);
 	while (thread_rounds < *(int *)rounds) {
-		struct timespec time = {30, 0};
+		struct timespec time = {3600, 0}; /* longer than any outage of the network */
 		int before = seen[SIGCHLD];
 
 		if (CHECK(ppoll(NULL, 0, &time, &admits) == -1 && errno == EINTR && seen[SIGCHLD] > before))

@@ -217,7 +217,7 @@ public final class NodeCard extends VBox implements NodeControl {
                 withChip > 0 ? rows : emptyText.getText().isEmpty() ? List.of() : List.of(emptyText));
         more.setText(
                 withChip == 0 ? Formats.quantity(programs, "new program") : "and " + (programs - withChip) + " more");
-        more.setVisible(programs > withChip);
+        more.setVisible(chips.isVisible() && programs > withChip);
     }
 
     private Region gap(int place) {
