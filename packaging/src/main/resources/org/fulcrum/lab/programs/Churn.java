@@ -146,7 +146,7 @@ public class Churn {
         producer.start();
         long sum = 0;
         for (int i = 0; i < HANDOVERS; i++) {
-            Integer received = queue.poll(30, TimeUnit.SECONDS);
+            Integer received = queue.poll(1, TimeUnit.HOURS); // longer than any pause of a move
             sum += received == null ? -1_000_000 : received;
         }
         producer.join();

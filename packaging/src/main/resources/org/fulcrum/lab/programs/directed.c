@@ -11,7 +11,7 @@
 
 #define THREADS 4
 #define SIGNALS 1000
-#define TIMEOUT_SECONDS 30
+#define TIMEOUT_SECONDS 300 /* longer than any pause of a move */
 
 static sem_t arrived;
 

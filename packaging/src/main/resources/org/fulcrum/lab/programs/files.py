@@ -52,7 +52,7 @@ def in_threads(count):
     for _ in threads:
         tasks.put(None)
     for thread in threads:
-        thread.join(timeout=60)
+        thread.join(timeout=300)
     return sum(results.get() for _ in range(count))
 
 
