@@ -249,6 +249,7 @@ public final class Node implements AutoCloseable {
             engine.onChange(changed -> membership.reportUrgently());
             engine.onNewDescendant(placement::descendantManaged);
             String address = config.bindAddress() + ":" + opened.streamPort().port();
+            HeapTrimmer heapTrimmer = HeapTrimmer.ofThisJvm();
             membership.startHeartbeat(
                     new ReportAssembly(
                             config.name(),
@@ -268,6 +269,7 @@ public final class Node implements AutoCloseable {
                         scriptWatch.update(report);
                         steering.runRound(report);
                         archive.ownReportChanged(report);
+                        heapTrimmer.trimIfGrown();
                     });
             archive.start();
             nodeDrain.start();
