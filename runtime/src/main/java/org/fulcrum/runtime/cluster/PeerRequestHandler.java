@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.cluster;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -81,7 +82,7 @@ public interface PeerRequestHandler {
     boolean mayAskForMailbox(String site, MailboxQuery query);
 
     /** Returns the current state of a managed process whose home is this node; empty if there is none with this pid. */
-    Optional<Engine.HomeProcess> findProcess(int pid);
+    Optional<ProcessStatus> findProcess(int pid);
 
     /** Returns the command lines of the processes in this node's report, as far as a caller may see them. */
     List<ProcessCommand> commands(Caller caller);

@@ -143,7 +143,7 @@ final class RequestDispatcher {
             case ControlMessage.KeysQuestion q -> new ControlMessage.KeysAnswer(id, credentials.fingerprint());
             case ControlMessage.CheckupQuestion q ->
                 new ControlMessage.CheckupAnswer(
-                        id, Checkup.answer(q, address, credentials.fingerprint(), clusterPort));
+                        id, Checkups.answer(q, address, credentials.fingerprint(), clusterPort));
             case ControlMessage.PolicyQuestion q ->
                 new ControlMessage.PolicyAnswer(id, policy.change(q.changes(), caller));
             case ControlMessage.SiteQuestion q ->

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class CommandQueue {
     private static final Logger LOG = LoggerFactory.getLogger(CommandQueue.class);
 
-    private final GuestBody guest;
+    private final LinkedBody guest;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean working;
 
@@ -45,7 +45,7 @@ final class CommandQueue {
         void run() throws IOException;
     }
 
-    CommandQueue(GuestBody guest) {
+    CommandQueue(LinkedBody guest) {
         this.guest = guest;
     }
 

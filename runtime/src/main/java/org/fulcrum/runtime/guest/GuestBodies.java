@@ -151,16 +151,8 @@ public final class GuestBodies implements AutoCloseable {
         return server.issueToken(Frames.PURPOSE_PAGES, source, PAGES_TOKEN_LIFE_MILLIS, acceptor::accept);
     }
 
-    String expectReattachment(FrameStream fromHome, StreamServer.Acceptor acceptor) {
-        return server.issueReattachToken(server.holderAt(fromHome), acceptor);
-    }
-
-    PeerWatches.Watch whenForbidden(FrameStream fromHome, Runnable action) {
-        return server.whenForbidden(fromHome, action);
-    }
-
-    void forgetReattachment(String token) {
-        server.revokeToken(token);
+    StreamServer server() {
+        return server;
     }
 
     FrameStream openPages(String host, int port, String token) throws IOException {

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * stream. Commands that take a long time run on other threads. So results of calls and a command to end the body are
  * always handled at once.
  */
-public final class GuestBody {
+public final class GuestBody implements LinkedBody {
     private static final Logger LOG = LoggerFactory.getLogger(GuestBody.class);
 
     private final GuestBodies host;
@@ -43,14 +43,14 @@ public final class GuestBody {
 
     GuestBody(GuestBodies host, AdmittedGuest admitted, MemoryPromises.Promise promise, FrameStream stream) {
         this.host = host;
-        home = new HomeLine(this, residency, host, stream);
+        home = new HomeLine(this, residency, host.server(), stream);
         exitReport = new ExitReport(home);
         construction = new BodyConstruction(host, admitted, promise, commands, home.token());
         capture = new BodyCapture(host, residency);
     }
 
-    /** Returns the process to which the body belongs. */
-    ProcessKey key() {
+    @Override
+    public ProcessKey key() {
         return construction.key();
     }
 
@@ -64,8 +64,8 @@ public final class GuestBody {
         return meter;
     }
 
-    /** Returns whether the body is complete on this node. */
-    boolean isComplete() {
+    @Override
+    public boolean isComplete() {
         return residency.isComplete();
     }
 
@@ -74,12 +74,8 @@ public final class GuestBody {
         home.serve();
     }
 
-    /**
-     * Handles the frame that a stream has just received. Ignores the frame if a newer connection has replaced this one.
-     *
-     * @param connectionNumber number of the connection
-     */
-    void handleFrame(FrameStream stream, long connectionNumber) throws IOException {
+    @Override
+    public void handleFrame(FrameStream stream, long connectionNumber) throws IOException {
         if (!residency.acceptsOrdersFrom(connectionNumber)) {
             return;
         }
@@ -218,8 +214,8 @@ public final class GuestBody {
         host.reportChange();
     }
 
-    /** Repeats all information that the home node may have missed before it reconnected. */
-    void resendAfterReconnect() {
+    @Override
+    public void resendAfterReconnect() {
         Session s = session();
         s.emptyPolls().clear();
         CallMarshal marshal = new CallMarshal(localPid(), body().process().leader());
@@ -265,7 +261,8 @@ public final class GuestBody {
     }
 
     /** Ends the body. {@link #serve} then returns. */
-    void close() {
+    @Override
+    public void close() {
         if (!residency.end()) {
             return;
         }
@@ -276,12 +273,8 @@ public final class GuestBody {
         }
     }
 
-    /**
-     * Ends the body if its home node has not reconnected within the timeout.
-     *
-     * @param connectionNumber number of the connection that was lost
-     */
-    void reconnectTimedOut(long connectionNumber) {
+    @Override
+    public void reconnectTimedOut(long connectionNumber) {
         if (residency.endIfDisconnected(connectionNumber)) {
             LOG.warn(
                     LogEvent.GUEST_KILLED,

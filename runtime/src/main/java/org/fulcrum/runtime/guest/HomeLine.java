@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import org.fulcrum.runtime.wire.StreamServer;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -25,22 +26,22 @@ final class HomeLine {
 
     private static final long FIRST_CONNECTION = 0;
 
-    private final GuestBody guest;
+    private final LinkedBody guest;
     private final HostedBody residency;
-    private final GuestBodies host;
+    private final StreamServer server;
     private final HomeRequests requests = new HomeRequests(cause -> trySend(Frames.NEED_HOME, 0, Wire.text(cause)));
     private final String token;
     private volatile FrameStream stream;
     private volatile StreamReader reader;
 
     /** Creates the connection with its first stream. */
-    HomeLine(GuestBody guest, HostedBody residency, GuestBodies host, FrameStream first) {
+    HomeLine(LinkedBody guest, HostedBody residency, StreamServer server, FrameStream first) {
         this.guest = guest;
         this.residency = residency;
-        this.host = host;
+        this.server = server;
         stream = first;
         reader = reader(first, FIRST_CONNECTION);
-        token = host.expectReattachment(first, this::reattach);
+        token = server.issueReattachToken(server.holderAt(first), this::reattach);
     }
 
     private StreamReader reader(FrameStream source, long connectionNumber) {
@@ -110,7 +111,7 @@ final class HomeLine {
     /** Waits until the timeout expires. A forbidden home node cannot reconnect, so its body ends at once. */
     private void awaitReconnect(FrameStream lost, long lostConnection) {
         CountDownLatch forbidden = new CountDownLatch(1);
-        try (PeerWatches.Watch _ = host.whenForbidden(lost, forbidden::countDown)) {
+        try (PeerWatches.Watch _ = server.whenForbidden(lost, forbidden::countDown)) {
             if (forbidden.await(ActiveTimeouts.get().reconnect().toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn(
                         LogEvent.HOME_DISCONNECTED,
@@ -228,7 +229,7 @@ final class HomeLine {
 
     /** Closes the connection. The home node cannot reconnect afterwards. */
     synchronized void close() {
-        host.forgetReattachment(token);
+        server.revokeToken(token);
         stream.cut();
         reader.end();
     }

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import org.fulcrum.runtime.linux.StoppedCalls;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
@@ -142,7 +143,7 @@ final class NotificationLoop {
         }
         // A call that may wait is sent to the home node even now, and cancelled there. So a signal that arrives now
         // finds the call waiting.
-        if (context.residency().isFrozen() && !Capture.mayWait(nr) && !UsageCalls.isMadeByVdso(nr)) {
+        if (context.residency().isFrozen() && !StoppedCalls.mayWait(nr) && !UsageCalls.isMadeByVdso(nr)) {
             pendingCalls.postpone(hostTid, id, nr, arguments);
             return;
         }

@@ -34,8 +34,8 @@ public final class AwaitedAmount {
     }
 
     /** Does the same as {@link #ofInterruptedCall} for a call that a mirror has executed. */
-    public static long ofMirrorCall(Mirrors mirrors, int nr, long[] arguments) {
-        return of(mirrors.pid(), nr, arguments, fd -> OpenFileCopy.ofDeputy(mirrors, fd));
+    public static long ofMirrorCall(DescriptorOwner deputy, int nr, long[] arguments) {
+        return of(deputy.pid(), nr, arguments, fd -> OpenFileCopy.ofDeputy(deputy, fd));
     }
 
     private static long of(int pid, int nr, long[] arguments, IntFunction<OpenFileCopy> copyDescriptor) {

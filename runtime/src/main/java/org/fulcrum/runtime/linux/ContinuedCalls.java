@@ -82,7 +82,7 @@ final class ContinuedCalls {
             addTimedWait(tid, stopped, next);
         } else if (!Arrays.equals(stopped.arguments(), next.arguments())) {
             addTimedWait(tid, stopped, next);
-        } else if (Capture.hasReadOnlyTimeout(stopped)) {
+        } else if (StoppedCalls.hasReadOnlyTimeout(stopped)) {
             addWaitWithReadOnlyTimeout(tid, stopped, next, sleeps.waitedNanos(hostTid, Long.MAX_VALUE));
         } else {
             long remainingNanos = remainingSocketNanos(tid, stopped);

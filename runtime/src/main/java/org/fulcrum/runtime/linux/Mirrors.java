@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * sleeps until it receives a call. Mirrors are not traced, so they keep sleeping if this runtime dies. Only one thread
  * may use an instance.
  */
-public final class Mirrors implements AutoCloseable {
+public final class Mirrors implements DescriptorOwner, AutoCloseable {
     private static final int MSG_DONTWAIT = 0x40;
     private static final long CHECK_INTERVAL_NANOS = 50_000;
     private static final long END_TIMEOUT_NANOS = 20_000_000_000L;
@@ -88,7 +88,7 @@ public final class Mirrors implements AutoCloseable {
         guard = new DeputyGuard(pid, memory);
     }
 
-    /** Returns a copy of a descriptor of the deputy, or a negative errno. */
+    @Override
     public int copyDescriptor(int pidfd, int fd) {
         int copy = Descriptors.copyFromProcess(pidfd, fd);
         if (copy >= 0 && guard != null && !guard.isIntact()) {
@@ -98,7 +98,7 @@ public final class Mirrors implements AutoCloseable {
         return copy;
     }
 
-    /** Returns the deputy's pid. */
+    @Override
     public int pid() {
         return pid;
     }

@@ -45,8 +45,8 @@ public final class OpenFileCopy implements AutoCloseable {
     }
 
     /** Copies a descriptor of a deputy, unless another program has replaced the deputy ({@link DeputyGuard}). */
-    public static OpenFileCopy ofDeputy(Mirrors mirrors, int fd) {
-        return of(mirrors.pid(), pidfd -> mirrors.copyDescriptor(pidfd, fd));
+    public static OpenFileCopy ofDeputy(DescriptorOwner deputy, int fd) {
+        return of(deputy.pid(), pidfd -> deputy.copyDescriptor(pidfd, fd));
     }
 
     private static OpenFileCopy of(int pid, IntUnaryOperator copyWithPidfd) {

@@ -53,7 +53,7 @@ final class ResumeState {
      */
     static void repeatInterruptedCalls(TracedProcess process) {
         for (int tid : process.threads()) {
-            if (Capture.endedByTracer(process.stopRegisters(tid))) {
+            if (StoppedCalls.endedByTracer(process.stopRegisters(tid))) {
                 process.ptrace().setRegisters(process.hostTid(tid), registersToRepeatCall(process, tid));
             }
         }
@@ -67,7 +67,7 @@ final class ResumeState {
     void shortenWaits(TracedProcess process, ProcessImage image) {
         for (ThreadImage t : image.threads()) {
             Registers stopped = process.stopRegisters(t.tid());
-            if (Capture.endedByTracer(stopped)
+            if (StoppedCalls.endedByTracer(stopped)
                     && !Arrays.equals(stopped.arguments(), t.registers().arguments())) {
                 replaceRegisters(t);
             }
@@ -77,10 +77,10 @@ final class ResumeState {
     /** Returns registers with which the kernel repeats a thread's call, unless a signal ends the call. */
     private static Registers registersToRepeatCall(TracedProcess process, int tid) {
         Registers r = process.stopRegisters(tid).copy();
-        boolean isInterrupted = r.origRax() >= 0 && (Errno.isRestart(r.rax()) || Capture.endedByTracer(r));
+        boolean isInterrupted = r.origRax() >= 0 && (Errno.isRestart(r.rax()) || StoppedCalls.endedByTracer(r));
         if (isInterrupted && CallMask.blocksMore(process, process.hostTid(tid), r)) {
             r.rewind(); // the thread resumes with its own mask, whose signals must not end the call
-        } else if (Capture.endedByTracer(r)) {
+        } else if (StoppedCalls.endedByTracer(r)) {
             r.rax(-Errno.ERESTARTNOHAND);
         }
         return r;

@@ -53,8 +53,8 @@ public final class SocketTimeouts {
     }
 
     /** Does the same as {@link #nanos} for a call that a mirror has executed. */
-    public static long nanosOfMirrorCall(Mirrors mirrors, long nr, long fd) {
-        return read(nr, () -> OpenFileCopy.ofDeputy(mirrors, (int) fd));
+    public static long nanosOfMirrorCall(DescriptorOwner deputy, long nr, long fd) {
+        return read(nr, () -> OpenFileCopy.ofDeputy(deputy, (int) fd));
     }
 
     private static long read(long nr, Supplier<OpenFileCopy> copySocket) {

@@ -28,10 +28,6 @@ final class ThreadTimers {
     /** Max timer number that can be reached by creating all timers with lower numbers. That takes about 0.1 s. */
     private static final int MAX_COUNTED_ID = 100_000;
 
-    /** An entry of /proc/PID/timers (proc_pid_timers(5)). */
-    private static final Pattern ENTRY = Pattern.compile(
-            "ID: (\\d+)\\s+signal: (\\d+)/([0-9a-f]+)\\s+notify: signal/tid\\.(\\d+)\\s+ClockID: (-?\\d+)");
-
     private static final int CLOCK_REALTIME = 0;
     private static final int CLOCK_BOOTTIME = 7;
     private static final int CLOCK_REALTIME_ALARM = 8;
@@ -54,32 +50,9 @@ final class ThreadTimers {
         return !Kernel.failed(Kernel.call(Nr.PRCTL, PR_TIMER_CREATE_RESTORE_IDS, RESTORE_IDS_GET, 0, 0, 0, 0));
     }
 
-    /** Returns the timers of a process without their remaining times. Their thread ids are those on this node. */
-    private static List<ThreadTimer> list(int pid) {
-        List<ThreadTimer> timers = new ArrayList<>();
-        Matcher entry = ENTRY.matcher(ProcFs.text(pid, "timers").orElse(""));
-        while (entry.find()) {
-            timers.add(new ThreadTimer(
-                    Integer.parseInt(entry.group(1)),
-                    Integer.parseInt(entry.group(5)),
-                    Integer.parseInt(entry.group(2)),
-                    Long.parseUnsignedLong(entry.group(3), 16),
-                    Integer.parseInt(entry.group(4)),
-                    0,
-                    0));
-        }
-        return timers;
-    }
-
-    /** Returns whether a signal comes from a timer that signals one specific thread. */
-    static boolean isSentByThreadTimer(int pid, byte[] info) {
-        return SignalInfo.timerId(info) >= 0
-                && list(pid).stream().anyMatch(t -> t.id() == SignalInfo.timerId(info) && t.signal() == info[0]);
-    }
-
     /** Returns the timers whose threads exist, sorted by number. */
     private List<ThreadTimer> withExistingThreads() {
-        return list(process.pid()).stream()
+        return TimerList.read(process.pid()).stream()
                 .filter(t -> process.homeTid(t.tid()) != 0)
                 .sorted(Comparator.comparingInt(ThreadTimer::id))
                 .toList();

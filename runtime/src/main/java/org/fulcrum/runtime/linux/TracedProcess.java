@@ -177,7 +177,7 @@ public final class TracedProcess {
      */
     private void repeatCallEndedByStop(int tid) {
         Registers stopped = ptrace.registers(tid);
-        if (Capture.endedByTracer(stopped)) {
+        if (StoppedCalls.endedByTracer(stopped)) {
             registersByTid.put(tid, stopped);
             Registers repeating = stopped.copy();
             repeating.rax(-Errno.ERESTARTNOHAND);
@@ -188,7 +188,7 @@ public final class TracedProcess {
     /** Stores a caught signal, unless the thread will cause it again. */
     public void stash(int homeTid, byte[] info) {
         if (!SignalInfo.synchronousFault(info)) {
-            boolean own = SignalInfo.threadDirected(info) || ThreadTimers.isSentByThreadTimer(pid, info);
+            boolean own = SignalInfo.threadDirected(info) || TimerList.isSentByThreadTimer(pid, info);
             stash.add(new PendingSignal(own ? homeTid : 0, info));
         }
     }

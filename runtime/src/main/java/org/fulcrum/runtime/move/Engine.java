@@ -27,36 +27,6 @@ import org.fulcrum.runtime.platform.SiteUser;
 /** Manages the processes whose home is this node, and the bodies that this node hosts. Thread-safe. */
 public interface Engine {
     /**
-     * A managed process whose home is this node.
-     *
-     * @param key name of this node and pid of the process
-     * @param uid user id of the owner
-     * @param node node on which the process runs now
-     * @param residency whether the process is at home, away, moving or lost
-     * @param epoch number of the live copy; each completed move adds 1
-     * @param moves number of completed moves
-     * @param forwardedCalls number of system calls that the deputy has executed
-     * @param homecomings number of moves home that the program needed, for example for a call that cannot be forwarded
-     * @param lastHomecomingCause cause of the latest of these moves home
-     * @param lastMove cost of the latest move
-     * @param terms class of the process, and whether nodes may move the process automatically
-     * @param command command line of the process when it last left home; empty if the process has never left
-     */
-    record HomeProcess(
-            ProcessKey key,
-            int uid,
-            String node,
-            Residency residency,
-            long epoch,
-            int moves,
-            long forwardedCalls,
-            int homecomings,
-            Optional<String> lastHomecomingCause,
-            Optional<LastMove> lastMove,
-            ProcessTerms terms,
-            String command) {}
-
-    /**
      * A body that this node hosts.
      *
      * @param key process that the body belongs to
@@ -71,7 +41,7 @@ public interface Engine {
      * @param process the process after the move
      * @param homecoming whether the program needed its home node, or one of its two nodes stopped
      */
-    record EndedMove(Activity activity, MoveOrder order, HomeProcess process, boolean homecoming) {}
+    record EndedMove(Activity activity, MoveOrder order, ProcessStatus process, boolean homecoming) {}
 
     /**
      * Starts to manage a process of this node, after checking that the process exists and may be managed.
@@ -114,7 +84,7 @@ public interface Engine {
      * Returns the managed processes whose home is this node, sorted by pid. An ended process disappears from the list
      * within 1 s.
      */
-    List<HomeProcess> homeProcesses();
+    List<ProcessStatus> homeProcesses();
 
     /** Returns the bodies that this node hosts. */
     List<GuestProcess> guests();

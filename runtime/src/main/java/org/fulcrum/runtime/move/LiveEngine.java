@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.move;
 
+import org.fulcrum.runtime.linux.KernelProbe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.linux.FileHashes;
-import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.linux.KernelFeatures;
 import org.fulcrum.runtime.linux.NativePrograms;
 import org.fulcrum.runtime.linux.UserFiles;
@@ -77,7 +77,7 @@ public final class LiveEngine implements Engine {
         this.settings = settings;
         Path programs = settings.programDirectory();
         Path vessel = NativePrograms.unpack("fulcrum-vessel", programs);
-        requireFeatures(KernelFeatures.probe(settings.kernelHide(), vessel));
+        requireFeatures(KernelProbe.probe(settings.kernelHide(), vessel));
         KernelFeatures.logLacking(settings.kernelHide());
         server = new StreamServer(
                 InetAddress.getByName(settings.streamAddress()), settings.streamPort(), credentials, protectsAll);
@@ -166,7 +166,7 @@ public final class LiveEngine implements Engine {
     }
 
     @Override
-    public List<HomeProcess> homeProcesses() {
+    public List<ProcessStatus> homeProcesses() {
         return processes.snapshot();
     }
 

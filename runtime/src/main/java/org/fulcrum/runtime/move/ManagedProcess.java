@@ -409,7 +409,7 @@ final class ManagedProcess {
         homecomingCause = cause;
     }
 
-    synchronized Engine.HomeProcess snapshot() {
+    synchronized ProcessStatus snapshot() {
         Residency place = switch (residency.state()) {
             case AT_HOME, ENDED -> Residency.AT_HOME;
             case DEPARTING -> Residency.DEPARTING;
@@ -417,7 +417,7 @@ final class ManagedProcess {
             case RETURNING -> Residency.RETURNING;
             case LOST -> Residency.LOST;
         };
-        return new Engine.HomeProcess(
+        return new ProcessStatus(
                 key,
                 uid,
                 residency.node(),

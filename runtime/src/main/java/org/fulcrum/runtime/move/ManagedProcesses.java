@@ -218,8 +218,8 @@ final class ManagedProcesses implements AutoCloseable {
     }
 
     /** Returns a description of each process that has not ended, sorted by pid. */
-    List<Engine.HomeProcess> snapshot() {
-        TreeMap<Integer, Engine.HomeProcess> sorted = new TreeMap<>();
+    List<ProcessStatus> snapshot() {
+        TreeMap<Integer, ProcessStatus> sorted = new TreeMap<>();
         processes.forEach((pid, p) -> {
             if (p.state() != State.ENDED) {
                 sorted.put(pid, p.snapshot());

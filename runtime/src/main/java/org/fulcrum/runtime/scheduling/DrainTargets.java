@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.scheduling;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +26,7 @@ record DrainTargets(BalanceInputs inputs, Engine engine) {
                         guests(),
                         engine.homeProcesses().stream()
                                 .filter(home -> home.node().equals(inputs.self()) && home.residency() != Residency.LOST)
-                                .map(Engine.HomeProcess::key))
+                                .map(ProcessStatus::key))
                 .distinct()
                 .toList();
     }

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.scheduling;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -105,7 +106,7 @@ final class PendingPlacement {
      * @param home the engine's data about the process
      * @param now the current time, in nanoseconds
      */
-    State check(Engine.HomeProcess home, long now) {
+    State check(ProcessStatus home, long now) {
         boolean mayMove = requestedByUser || home.terms().automatic();
         if (!mayMove || home.residency() != Residency.AT_HOME || millis(sinceNanos, now) > TIMEOUT_MILLIS) {
             return State.DONE;

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.scheduling;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -118,7 +119,7 @@ public final class Placement implements AutoCloseable {
         }
     }
 
-    private ProcessView assumedProcess(Engine.HomeProcess home) {
+    private ProcessView assumedProcess(ProcessStatus home) {
         return NodeViews.processView(
                 home.key(),
                 inputs.site(),
@@ -148,14 +149,14 @@ public final class Placement implements AutoCloseable {
     /** Checks each waiting program once. Only the thread of this placement calls this, or a test that starts none. */
     void step() {
         arrivals.drainTo(waiting, MAX_WAITING - waiting.size());
-        Map<ProcessKey, Engine.HomeProcess> homes =
-                engine.homeProcesses().stream().collect(Collectors.toMap(Engine.HomeProcess::key, home -> home));
+        Map<ProcessKey, ProcessStatus> homes =
+                engine.homeProcesses().stream().collect(Collectors.toMap(ProcessStatus::key, home -> home));
         boolean settled = inputs.estimates().areSettled();
         List.copyOf(waiting).forEach(program -> check(program, Optional.ofNullable(homes.get(program.key())), settled));
     }
 
     /** Checks one program. An error ends only the placement of this program, not of the others. */
-    private void check(PendingPlacement program, Optional<Engine.HomeProcess> home, boolean settled) {
+    private void check(PendingPlacement program, Optional<ProcessStatus> home, boolean settled) {
         try {
             if (checkAndPlace(program, home, settled)) {
                 waiting.remove(program);
@@ -171,7 +172,7 @@ public final class Placement implements AutoCloseable {
     }
 
     /** Returns whether the program no longer waits. */
-    private boolean checkAndPlace(PendingPlacement program, Optional<Engine.HomeProcess> home, boolean settled)
+    private boolean checkAndPlace(PendingPlacement program, Optional<ProcessStatus> home, boolean settled)
             throws OperatorException {
         return switch (home.map(process -> program.check(process, nanoClock.getAsLong()))
                 .orElse(PendingPlacement.State.DONE)) {
@@ -244,7 +245,7 @@ public final class Placement implements AutoCloseable {
     private Set<ProcessKey> atHome() {
         return engine.homeProcesses().stream()
                 .filter(home -> home.residency() == Residency.AT_HOME)
-                .map(Engine.HomeProcess::key)
+                .map(ProcessStatus::key)
                 .filter(key -> !leaving.contains(key))
                 .collect(Collectors.toSet());
     }

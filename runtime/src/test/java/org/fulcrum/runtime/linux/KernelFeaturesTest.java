@@ -21,7 +21,7 @@ class KernelFeaturesTest {
 
     @AfterEach
     void resetFeatures() {
-        KernelFeatures.reset();
+        KernelFeatures.setLacking(Set.of());
     }
 
     @Test
@@ -32,7 +32,7 @@ class KernelFeaturesTest {
     /** Returns the missing features, without those of releases after the running kernel. */
     private static List<KernelFeature> unexpectedlyMissing(Path vessel) {
         int[] running = release(System.getProperty("os.version"));
-        return KernelFeatures.probe(Set.of(), vessel).stream()
+        return KernelProbe.probe(Set.of(), vessel).stream()
                 .filter(feature -> Arrays.compare(release(feature.since()), running) <= 0)
                 .toList();
     }
@@ -47,7 +47,7 @@ class KernelFeaturesTest {
     @Test
     void hiddenFeatureCountsAsMissing() throws IOException {
         Path vessel = NativePrograms.unpack("fulcrum-vessel", directory);
-        KernelFeatures.probe(Set.of(KernelFeature.PAGEMAP_SCAN), vessel);
+        KernelProbe.probe(Set.of(KernelFeature.PAGEMAP_SCAN), vessel);
         assertFalse(KernelFeatures.has(KernelFeature.PAGEMAP_SCAN));
         assertTrue(KernelFeatures.has(KernelFeature.PIDFD_GETFD));
     }

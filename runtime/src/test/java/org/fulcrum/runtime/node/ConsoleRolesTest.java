@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -74,7 +75,7 @@ class ConsoleRolesTest {
         cluster.engine("n1").movesMayEnd.complete(null);
         OWNERS.forEach((whose, uid) -> cluster.engine("n1")
                 .homes
-                .add(new Engine.HomeProcess(
+                .add(new ProcessStatus(
                         process(whose),
                         uid,
                         "n1",

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,6 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.linux.HomeProcess;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
@@ -41,7 +41,7 @@ public final class ScriptedEngine implements Engine {
     public final Map<String, Long> missingFileBytes = new ConcurrentHashMap<>();
 
     /** Processes whose home is this node. */
-    public final CopyOnWriteArrayList<HomeProcess> homes = new CopyOnWriteArrayList<>();
+    public final CopyOnWriteArrayList<ProcessStatus> homes = new CopyOnWriteArrayList<>();
 
     /** Bodies that this node hosts. */
     public final CopyOnWriteArrayList<GuestProcess> guests = new CopyOnWriteArrayList<>();
@@ -64,14 +64,14 @@ public final class ScriptedEngine implements Engine {
         this.peers = peers;
     }
 
-    public static HomeProcess process(String home, int pid, int uid, String node, Optional<LastMove> lastMove) {
+    public static ProcessStatus process(String home, int pid, int uid, String node, Optional<LastMove> lastMove) {
         return process(home, pid, uid, node, home.equals(node) ? Residency.AT_HOME : Residency.AWAY, lastMove);
     }
 
-    static HomeProcess process(
+    static ProcessStatus process(
             String home, int pid, int uid, String node, Residency residency, Optional<LastMove> lastMove) {
         int moves = lastMove.isPresent() ? 1 : 0;
-        return new HomeProcess(
+        return new ProcessStatus(
                 new ProcessKey(home, pid),
                 uid,
                 node,
@@ -96,8 +96,8 @@ public final class ScriptedEngine implements Engine {
         return new ProcessKey(self, pid);
     }
 
-    private static HomeProcess withTerms(ProcessTerms terms, HomeProcess p) {
-        return new HomeProcess(
+    private static ProcessStatus withTerms(ProcessTerms terms, ProcessStatus p) {
+        return new ProcessStatus(
                 p.key(),
                 p.uid(),
                 p.node(),
@@ -129,7 +129,7 @@ public final class ScriptedEngine implements Engine {
 
     @Override
     public ProcessTerms changeTerms(int pid, int callerUid, ProcessTerms.Change change) throws OperatorException {
-        HomeProcess old = homes.stream()
+        ProcessStatus old = homes.stream()
                 .filter(p -> p.key().pid() == pid)
                 .findFirst()
                 .orElseThrow(() -> new OperatorException("unknown-process", "no process " + pid));
@@ -137,7 +137,7 @@ public final class ScriptedEngine implements Engine {
             throw new OperatorException(
                     "not-root", change.rootOnlyReason(old.terms()).get());
         }
-        HomeProcess next = withTerms(old.terms().with(change), old);
+        ProcessStatus next = withTerms(old.terms().with(change), old);
         homes.replaceAll(p -> p.equals(old) ? next : p);
         listener.accept(this);
         return next.terms();
@@ -147,7 +147,7 @@ public final class ScriptedEngine implements Engine {
     public void onNewDescendant(Consumer<ProcessKey> children) {}
 
     @Override
-    public List<HomeProcess> homeProcesses() {
+    public List<ProcessStatus> homeProcesses() {
         return homes;
     }
 

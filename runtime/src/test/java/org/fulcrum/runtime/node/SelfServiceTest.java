@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -112,7 +113,7 @@ class SelfServiceTest {
     /** A script moves home to start a command, and already runs there before the node has completed the move. */
     @Test
     void answerWaitsUntilTheMoveHasEnded() {
-        List<Engine.HomeProcess> homes = cluster.engine("n1").homes;
+        List<ProcessStatus> homes = cluster.engine("n1").homes;
         homes.add(ScriptedEngine.process("n1", SELF, uid, "n2", Residency.RETURNING, Optional.empty()));
         CompletableFuture<JsonObject> answer = CompletableFuture.supplyAsync(() -> ask("where"));
         assertThrows(TimeoutException.class, () -> answer.get(100, TimeUnit.MILLISECONDS));

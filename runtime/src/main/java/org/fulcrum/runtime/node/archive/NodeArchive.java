@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.archive;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,7 +120,7 @@ public final class NodeArchive implements AutoCloseable {
     /** Records a move of a program whose home is this node. */
     public void moveEnded(Engine.EndedMove move) {
         long now = System.currentTimeMillis();
-        Engine.HomeProcess process = move.process();
+        ProcessStatus process = move.process();
         submit(() -> {
             String command = process.command().isEmpty()
                     ? membership

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.archive;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +85,7 @@ final class OwnEvents {
     }
 
     /** The engine stores no cause if the home node stops, so the stored cause may be that of an earlier homecoming. */
-    private static String homecomingReason(Engine.HomeProcess process) {
+    private static String homecomingReason(ProcessStatus process) {
         return "must come home"
                 + process.lastHomecomingCause()
                         .map(cause -> "; latest cause: " + cause)

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.config;
 
+import org.fulcrum.runtime.linux.KernelProbe;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -139,7 +140,7 @@ public final class StartCheck {
         List<KernelFeature> lacking = new ArrayList<>();
         try {
             Path vessel = NativePrograms.unpack("fulcrum-vessel", ProgramDirectory.of(config));
-            lacking.addAll(KernelFeatures.probe(config.kernelHide(), vessel));
+            lacking.addAll(KernelProbe.probe(config.kernelHide(), vessel));
         } catch (IOException noPrograms) {
             return; // the check of state.directory has reported this
         }

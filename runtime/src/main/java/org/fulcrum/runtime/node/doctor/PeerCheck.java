@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.doctor;
 
+import org.fulcrum.runtime.cluster.Checkups;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +54,7 @@ record PeerCheck(NodeConfig config, Credentials credentials, UserComparison user
     private List<Diagnosis> compare(RequestStream stream, String node, Seed port) {
         try {
             long askedMillis = System.currentTimeMillis();
-            Checkup checkup = Checkup.ask(
+            Checkup checkup = Checkups.ask(
                     stream, config.name(), config.clusterPort(), config.observer() ? 0 : config.streamPort());
             long leadMillis = checkup.clockLeadMillis(askedMillis, System.currentTimeMillis());
             return List.of(

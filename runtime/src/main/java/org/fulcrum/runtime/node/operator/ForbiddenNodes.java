@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.operator;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ public final class ForbiddenNodes {
                 .filter(home -> home.node().equals(node)
                         && !home.key().home().equals(node)
                         && home.residency() != Residency.LOST)
-                .map(Engine.HomeProcess::key);
+                .map(ProcessStatus::key);
         Stream<ProcessKey> guests = engine.guests().stream()
                 .map(Engine.GuestProcess::key)
                 .filter(key -> key.home().equals(node));

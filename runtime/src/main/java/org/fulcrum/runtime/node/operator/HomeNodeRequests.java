@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.operator;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,7 +81,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
 
     @Override
     public Verdict explain(int pid, Optional<Destination> to, Caller caller) throws OperatorException {
-        Engine.HomeProcess process = requireOwnedProcess(pid, caller);
+        ProcessStatus process = requireOwnedProcess(pid, caller);
         if (to.isEmpty()) {
             return engine.explain(pid, Optional.empty());
         }
@@ -96,7 +97,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     @Override
     public CompletableFuture<MoveResult> move(int pid, Destination to, MoveOrder order, Caller caller)
             throws OperatorException {
-        Engine.HomeProcess process = requireOwnedProcess(pid, caller);
+        ProcessStatus process = requireOwnedProcess(pid, caller);
         if (caller.role() != Role.ADMIN && engine.isPrivileged(pid)) {
             throw new OperatorException(
                     "privileged",
@@ -122,7 +123,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
 
     @Override
     public ProcessTerms changeTerms(int pid, ProcessTerms.Change change, Caller caller) throws OperatorException {
-        Engine.HomeProcess process = requireOwnedProcess(pid, caller);
+        ProcessStatus process = requireOwnedProcess(pid, caller);
         return engine.changeTerms(pid, caller.actingUid(process.uid()), change);
     }
 
@@ -211,15 +212,15 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     }
 
     @Override
-    public Optional<Engine.HomeProcess> findProcess(int pid) {
+    public Optional<ProcessStatus> findProcess(int pid) {
         return engine.homeProcesses().stream()
                 .filter(home -> home.key().pid() == pid)
                 .findFirst();
     }
 
     /** Returns the current state of a managed process. Throws an error if the caller does not control it. */
-    public Engine.HomeProcess requireOwnedProcess(int pid, Caller caller) throws OperatorException {
-        Engine.HomeProcess process = findProcess(pid)
+    public ProcessStatus requireOwnedProcess(int pid, Caller caller) throws OperatorException {
+        ProcessStatus process = findProcess(pid)
                 .orElseThrow(() -> new OperatorException(
                         "unknown-process",
                         "node " + inputs.self() + " has no managed process " + pid
@@ -229,7 +230,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
         return process;
     }
 
-    private BestNode.Choice resolveTarget(Engine.HomeProcess process, Destination to, MoveOrder order)
+    private BestNode.Choice resolveTarget(ProcessStatus process, Destination to, MoveOrder order)
             throws OperatorException {
         return switch (to) {
             case Destination.Home home -> new BestNode.Choice(Optional.of(inputs.self()), "");
@@ -256,7 +257,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
                 .orElse(0L);
     }
 
-    private ProcessView processView(Engine.HomeProcess process) {
+    private ProcessView processView(ProcessStatus process) {
         return NodeViews.processView(
                 process.key(),
                 inputs.site(),
@@ -266,7 +267,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
                 process.terms().otherSites());
     }
 
-    private Optional<NodeView> currentNode(Engine.HomeProcess process) {
+    private Optional<NodeView> currentNode(ProcessStatus process) {
         return clusterState.rows().stream()
                 .filter(row ->
                         row.name().equals(process.node()) && !row.report().observer())
@@ -274,7 +275,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
                 .map(row -> NodeViews.nodeView(row.report()));
     }
 
-    private List<KnownNode> candidates(Engine.HomeProcess process, MoveOrder order) throws OperatorException {
+    private List<KnownNode> candidates(ProcessStatus process, MoveOrder order) throws OperatorException {
         CpuFeatures needs = order.allowsCpuMismatch()
                 ? CpuFeatures.NONE
                 : engine.cpuNeeds(process.key().pid());

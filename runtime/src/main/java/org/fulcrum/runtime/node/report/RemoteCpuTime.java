@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.report;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +35,11 @@ final class RemoteCpuTime {
     }
 
     /** Updates the times from the latest reports. */
-    void measure(String self, List<Engine.HomeProcess> homes) {
+    void measure(String self, List<ProcessStatus> homes) {
         boolean anyAway = homes.stream().anyMatch(home -> !home.node().equals(self));
         Map<String, Map<ProcessKey, Double>> secondsByHost = anyAway ? reportedSeconds(self) : Map.of();
         Map<ProcessKey, CpuTime> current = new HashMap<>();
-        for (Engine.HomeProcess home : homes) {
+        for (ProcessStatus home : homes) {
             CpuTime last = previous.getOrDefault(home.key(), new CpuTime(home.epoch(), 0, 0));
             CpuTime updated = home.epoch() == last.epoch
                     ? last

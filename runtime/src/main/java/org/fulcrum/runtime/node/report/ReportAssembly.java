@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.report;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -81,7 +82,7 @@ public final class ReportAssembly implements SelfReport {
     @Override
     public void measure() {
         Set<Integer> pids = new HashSet<>();
-        List<Engine.HomeProcess> homes = engine.homeProcesses();
+        List<ProcessStatus> homes = engine.homeProcesses();
         List<Engine.GuestProcess> guests = engine.guests();
         homes.forEach(home -> pids.add(home.key().pid()));
         commands.keySet().retainAll(pids);
@@ -96,7 +97,7 @@ public final class ReportAssembly implements SelfReport {
     }
 
     /** Returns the pids on this node of all managed processes that run here. */
-    private Set<Integer> runningPids(List<Engine.HomeProcess> homes, List<Engine.GuestProcess> guests) {
+    private Set<Integer> runningPids(List<ProcessStatus> homes, List<Engine.GuestProcess> guests) {
         Set<Integer> pids =
                 guests.stream().map(Engine.GuestProcess::localPid).collect(Collectors.toCollection(HashSet::new));
         homes.stream()
@@ -108,14 +109,14 @@ public final class ReportAssembly implements SelfReport {
     /**
      * Returns the latest measurement of the node. The demand of processes that have ended or moved away is subtracted.
      */
-    private NodeReading currentReading(List<Engine.HomeProcess> homes, List<Engine.GuestProcess> guests) {
+    private NodeReading currentReading(List<ProcessStatus> homes, List<Engine.GuestProcess> guests) {
         double departed = departedDemand.demand(runningPids(homes, guests), System.nanoTime());
         return departed == 0 ? nodeReading : nodeReading.withDemand(Math.max(0, nodeReading.demand() - departed));
     }
 
     @Override
     public NodeReport report(long sequence) {
-        List<Engine.HomeProcess> atHome = engine.homeProcesses();
+        List<ProcessStatus> atHome = engine.homeProcesses();
         List<Engine.GuestProcess> hosted = engine.guests();
         List<HomeReport> homes = atHome.stream().map(this::homeReport).toList();
         List<GuestReport> guests = hosted.stream().map(this::guestReport).toList();
@@ -158,7 +159,7 @@ public final class ReportAssembly implements SelfReport {
                 .sum();
     }
 
-    private HomeReport homeReport(Engine.HomeProcess home) {
+    private HomeReport homeReport(ProcessStatus home) {
         int pid = home.key().pid();
         ProcessReading reading = processReadings.getOrDefault(pid, UNMEASURED);
         return new HomeReport(
@@ -189,7 +190,7 @@ public final class ReportAssembly implements SelfReport {
      * engine's value is preferred for a process that is away: an early measurement may show the command line of the
      * launcher.
      */
-    private String command(Engine.HomeProcess home, ProcessReading reading) {
+    private String command(ProcessStatus home, ProcessReading reading) {
         int pid = home.key().pid();
         if (home.node().equals(name) && !reading.command().isEmpty()) {
             commands.put(pid, reading.command());

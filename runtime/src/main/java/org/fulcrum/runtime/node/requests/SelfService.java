@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.requests;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -71,7 +72,7 @@ final class SelfService {
     JsonObject answer(
             String verb, RequestFields fields, PeerCredentials caller, ClusterOperator operator, Progress progress)
             throws OperatorException, IOException {
-        Engine.HomeProcess asker = awaitArrival(asker(fields, caller, operator.caller()), progress);
+        ProcessStatus asker = awaitArrival(asker(fields, caller, operator.caller()), progress);
         return switch (verb) {
             case "move" -> move(operator, asker.key(), Destination.parse(fields.text("to")), progress);
             case "join" -> {
@@ -89,7 +90,7 @@ final class SelfService {
      * Returns the process that sent the request. A new child of a managed process may not be a managed process yet. In
      * this case, the request makes the child a managed process.
      */
-    private Engine.HomeProcess asker(RequestFields fields, PeerCredentials caller, Caller user)
+    private ProcessStatus asker(RequestFields fields, PeerCredentials caller, Caller user)
             throws OperatorException {
         int pid = switch (fields.optionalText("asker").orElse("self")) {
             case "self" -> caller.pid();
@@ -117,15 +118,15 @@ final class SelfService {
      * program already runs while this node still completes the move. During this short time, the node would report the
      * old location and refuse another move.
      */
-    private Engine.HomeProcess awaitArrival(Engine.HomeProcess asker, Progress progress) throws IOException {
-        Engine.HomeProcess now = asker;
+    private ProcessStatus awaitArrival(ProcessStatus asker, Progress progress) throws IOException {
+        ProcessStatus now = asker;
         for (long waited = POLL_MILLIS; MOVING.contains(now.residency()); waited += POLL_MILLIS) {
             LockSupport.parkNanos(POLL_MILLIS * 1_000_000);
             if (waited % PROGRESS_MILLIS == 0) {
                 progress.send(progressLine(now.key()));
             }
             int pid = now.key().pid();
-            Optional<Engine.HomeProcess> next =
+            Optional<ProcessStatus> next =
                     member.nodeParts().flatMap(local -> local.homeRequests().findProcess(pid));
             if (next.isEmpty()) {
                 return now; // the process has ended
@@ -200,7 +201,7 @@ final class SelfService {
      * Moves another process to the node of the asker. Both processes must have the same owner, even if the asker
      * belongs to root.
      */
-    private JsonObject invite(ClusterOperator operator, Engine.HomeProcess asker, ProcessKey guest, Progress progress)
+    private JsonObject invite(ClusterOperator operator, ProcessStatus asker, ProcessKey guest, Progress progress)
             throws OperatorException, IOException {
         int uid = locate(guest).uid();
         if (uid != asker.uid()) {
@@ -215,7 +216,7 @@ final class SelfService {
         return move(operator, guest, new Destination.Node(asker.node()), progress);
     }
 
-    private JsonObject where(Engine.HomeProcess asker) {
+    private JsonObject where(ProcessStatus asker) {
         JsonObject answer = report(asker.key(), "is", asker.node(), asker.key() + " is on " + asker.node());
         answer.addProperty("home", asker.key().home());
         answer.addProperty("residency", asker.residency().name());

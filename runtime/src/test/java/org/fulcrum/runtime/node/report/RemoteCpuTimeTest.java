@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.report;
 
+import org.fulcrum.runtime.move.ProcessStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
@@ -33,9 +34,9 @@ class RemoteCpuTimeTest {
         return remoteCpuTime.secondsOnFormerHosts(KEY);
     }
 
-    private static Engine.HomeProcess home(String node, long epoch) {
+    private static ProcessStatus home(String node, long epoch) {
         Residency residency = node.equals("n1") ? Residency.AT_HOME : Residency.AWAY;
-        return new Engine.HomeProcess(
+        return new ProcessStatus(
                 KEY,
                 0,
                 node,
