@@ -1,5 +1,11 @@
 package org.fulcrum.runtime.abi;
 
+import static org.fulcrum.runtime.abi.SocketFlags.SHUT_RDWR;
+import static org.fulcrum.runtime.abi.SocketFlags.SHUT_WR;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_MORE;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_ANONYMOUS;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -44,12 +50,6 @@ public final class SeccompFilter {
     private static final int ARGUMENTS_OFFSET = 16;
     private static final int AUDIT_ARCH_X86_64 = 0xC000_003E;
     private static final int X32_BIT = 0x4000_0000;
-    private static final int MAP_ANONYMOUS = 0x20;
-    private static final int MSG_DONTWAIT = 0x40;
-    private static final int MSG_NOSIGNAL = 0x4000;
-    private static final int MSG_MORE = 0x8000;
-    private static final int SHUT_WR = 1;
-    private static final int SHUT_RDWR = 2;
     private static final int MMAP_FLAGS = 3;
 
     /**

@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.abi;
 
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_PEEK;
 /**
  * Rules for a blocking transfer that has moved only a part of its bytes. These rules depend only on the arguments of
  * the call. The home node adds the conditions that depend on the file.
  */
 public final class TransferRules {
-    private static final int MSG_PEEK = 2;
-    private static final int MSG_WAITALL = 0x100;
 
     private TransferRules() {}
 

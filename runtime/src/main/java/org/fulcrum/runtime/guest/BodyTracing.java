@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -228,7 +229,7 @@ final class BodyTracing implements Tracer.Watcher {
         boolean homeSignal = Signals.stopsByDefault(signal)
                 || Signals.dumpsCoreByDefault(signal) && (dumpsCore() || isFirstOfNamespace());
         boolean caught = homeSignal
-                && signal != Signals.SIGSTOP
+                && signal != SIGSTOP
                 && (ProcFs.statusMask(body.localPid(), "SigCgt") & Signals.bit(signal)) != 0;
         return new TraceeEvent.Signalled(signal, homeSignal && !caught);
     }

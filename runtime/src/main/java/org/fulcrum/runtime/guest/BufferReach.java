@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.util.function.LongPredicate;
 
 /**
@@ -7,7 +8,6 @@ import java.util.function.LongPredicate;
  * transfers such a buffer only in part, or not at all.
  */
 final class BufferReach {
-    private static final long PAGE = 4096;
 
     private BufferReach() {}
 
@@ -43,7 +43,7 @@ final class BufferReach {
         long at = address;
         long end = address + length;
         while (at < end && usable.test(at)) {
-            at = (at / PAGE + 1) * PAGE;
+            at = (at / PAGE_BYTES + 1) * PAGE_BYTES;
         }
         return (int) (Math.min(at, end) - address);
     }

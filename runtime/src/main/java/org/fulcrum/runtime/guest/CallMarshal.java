@@ -1,5 +1,15 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.ClockFlags.SIGEV_NONE;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_ZEROCOPY_RECEIVE;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_ATTACH_REUSEPORT_CBPF;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_ATTACH_FILTER;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SIOCGIFCONF;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_ZEROCOPY;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SyscallRule;
@@ -21,16 +31,8 @@ final class CallMarshal implements AutoCloseable {
     static final long NEEDS_HOME = Long.MIN_VALUE;
 
     private static final int MAX_BITS = 1 << 16;
-    private static final int MSG_ZEROCOPY = 0x400_0000;
-    private static final int SIOCGIFCONF = 0x8912;
-    private static final int SOL_SOCKET = 1;
-    private static final int SO_ATTACH_FILTER = 26;
-    private static final int SO_ATTACH_REUSEPORT_CBPF = 51;
-    private static final int IPPROTO_TCP = 6;
-    private static final int TCP_ZEROCOPY_RECEIVE = 35;
     private static final int SIGEVENT_BYTES = 64;
-    private static final int SIGEV_NONE = 1;
-    private static final long NEVER_BLOCKED = Signals.bit(Signals.SIGKILL) | Signals.bit(Signals.SIGSTOP);
+    private static final long NEVER_BLOCKED = Signals.bit(SIGKILL) | Signals.bit(SIGSTOP);
 
     private final HostFiles hostFiles;
     private final MappingQuery mappings;

@@ -1,5 +1,11 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_32BIT;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,12 +35,6 @@ import org.fulcrum.runtime.wire.Wire;
  */
 final class FileMappings {
     private static final long MAX_COPY_BYTES = 64L << 20;
-    private static final long PAGE_BYTES = 4096;
-    private static final int MAP_SHARED = 1;
-    private static final int MAP_PRIVATE = 2;
-    private static final int MAP_FIXED = 0x10;
-    private static final int MAP_32BIT = 0x40;
-    private static final int MAP_FIXED_NOREPLACE = 0x10_0000;
 
     /** The type of the mapping, and flags that files do not support: MAP_GROWSDOWN and MAP_HUGETLB. */
     private static final int KIND_BITS = 0xf | 0x100 | 0x4_0000;

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.ClockFlags.SIGEV_THREAD_ID;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Set;
@@ -31,7 +32,6 @@ final class GuestTimers {
      */
     private static final long CHECK_INTERVAL_NANOS = 20_000_000;
 
-    private static final int SIGEV_THREAD_ID = 4;
     private static final int SIGEVENT_BYTES = 20;
 
     private final ProcessKey key;

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.OpenFlags.MFD_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.linux.ProcessorList;
@@ -13,9 +16,6 @@ import org.fulcrum.runtime.platform.ProcSelfFiles;
  * home node. Not thread-safe: belongs to one {@link CallMarshal}.
  */
 final class HostFiles {
-    private static final int O_ACCMODE = 3;
-    private static final int O_CLOEXEC = 0x8_0000;
-    private static final int MFD_CLOEXEC = 1;
 
     private final int homePid;
 

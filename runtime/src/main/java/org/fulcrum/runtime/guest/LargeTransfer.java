@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_TRUNC;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.TransferRules;
@@ -15,8 +17,6 @@ final class LargeTransfer {
     /** Maximum size of one read or write on Linux, in bytes (read(2), NOTES). */
     static final long MAX_TRANSFER_BYTES = 0x7fff_f000L;
 
-    private static final int MSG_TRUNC = 0x20;
-    private static final int MSG_WAITALL = 0x100;
 
     /** Flags of a send that mean the same for a part: MSG_DONTWAIT, MSG_WAITALL, MSG_NOSIGNAL and MSG_MORE. */
     private static final int FLAGS_FOR_EACH_PART = 0x40 | MSG_WAITALL | 0x4000 | 0x8000;

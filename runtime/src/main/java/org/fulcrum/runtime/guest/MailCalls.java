@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Optional;
@@ -33,7 +34,6 @@ final class MailCalls {
     static final int DESCRIPTORS_END = SeccompFilter.END_OF_HOST_DESCRIPTORS;
 
     private static final int MAX_PATH_BYTES = 512;
-    private static final int PAGE_BYTES = 4096;
 
     private final Notifications notifications;
     private final int pid;

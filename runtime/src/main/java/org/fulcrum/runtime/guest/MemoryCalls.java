@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.FileControl.FALLOC_FL_KEEP_SIZE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_TYPE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +18,6 @@ import org.fulcrum.runtime.platform.OpenMemory;
  * its descriptor number another meaning. For these calls, the program and its memory return to the home node.
  */
 final class MemoryCalls {
-    private static final int MAP_TYPE = 0xf;
-    private static final int MAP_PRIVATE = 2;
-    private static final int FALLOC_FL_KEEP_SIZE = 1;
 
     /** Calls that depend on the contents, the size or the number of their first descriptor. */
     private static final Set<Integer> CALLS_ON_FIRST_DESCRIPTOR = Set.of(

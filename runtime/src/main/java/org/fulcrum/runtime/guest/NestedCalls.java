@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
 import org.fulcrum.runtime.linux.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 
@@ -46,7 +47,6 @@ final class NestedCalls {
     private static final int CONTROL = 32;
     private static final int CONTROL_LENGTH = 40;
     private static final int MESSAGE_LENGTH = 56;
-    private static final int MSG_WAITALL = 0x100;
     private static final int XATTR_ARGS_BYTES = 16;
     private static final int XATTR_SIZE = 8;
     private static final int IFCONF_BYTES = 16;

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.OpenFlags.PATH_MAX;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_TRUNC;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.util.Arrays;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.abi.Errno;
@@ -15,9 +18,6 @@ import org.fulcrum.runtime.platform.CallLayout;
  * bytes the call uses.
  */
 final class RequestFrame {
-    private static final int PATH_MAX = 4096;
-    private static final int PAGE = 4096;
-    private static final int MSG_TRUNC = 0x20;
     private static final int INITIAL_BYTES = 2 * PATH_MAX;
 
     private final ProgramMemory memory;
@@ -158,7 +158,7 @@ final class RequestFrame {
         ensureCapacity(inputBytes + maxBytes);
         int length = 0;
         while (length < maxBytes) {
-            int piece = (int) Math.min(PAGE - (pointer + length & PAGE - 1), maxBytes - length);
+            int piece = (int) Math.min(PAGE_BYTES - (pointer + length & PAGE_BYTES - 1), maxBytes - length);
             if (memory.read(pointer + length, input.at(inputBytes + length), piece) < 0) {
                 break;
             }
@@ -220,7 +220,7 @@ final class RequestFrame {
         ensureCapacity(inputBytes + PATH_MAX);
         int length = 0;
         while (length < PATH_MAX) {
-            int piece = (int) Math.min(PAGE - (pointer + length & PAGE - 1), PATH_MAX - length);
+            int piece = (int) Math.min(PAGE_BYTES - (pointer + length & PAGE_BYTES - 1), PATH_MAX - length);
             long failed = memory.read(pointer + length, input.at(inputBytes + length), piece);
             if (failed < 0) {
                 return failed;

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -117,10 +119,10 @@ final class Results {
                     outLength(stream, CallLayout.RESULT_HEAD_BYTES));
         }
         if ((flags & CallLayout.BROKEN_PIPE) != 0) {
-            Signals.sendToThread(bodyPid, call.hostTid(), Signals.SIGPIPE);
+            Signals.sendToThread(bodyPid, call.hostTid(), SIGPIPE);
         }
         if ((flags & CallLayout.FILE_TOO_LARGE) != 0) {
-            Signals.sendToThread(bodyPid, call.hostTid(), Signals.SIGXFSZ);
+            Signals.sendToThread(bodyPid, call.hostTid(), SIGXFSZ);
         }
         boolean stopping = context.residency().isFrozen();
         if (large == null) {

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.guest.NestedCalls.MessageDirection;
 import org.fulcrum.runtime.linux.MappingQuery;
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransferCalls {
     private static final int MSGHDR_BYTES = 56;
-    private static final int PAGE_BYTES = 4096;
 
     private final MappingQuery mappings;
     private final RequestFrame frame;

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import static org.fulcrum.runtime.abi.Rlimit.RUSAGE_THREAD;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.LongBuffer;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class UsageCalls {
     private static final int CLOCK_PROCESS = 2;
     private static final int CLOCK_THREAD = 3;
-    private static final int RUSAGE_THREAD = 1;
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long TICK_MICROS = 10_000;
 

@@ -1,5 +1,12 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_FSIZE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.FileControl.SEEK_CUR;
+import static org.fulcrum.runtime.abi.FileControl.RWF_NOWAIT;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -19,13 +26,6 @@ final class BorrowedCalls implements AutoCloseable {
     /** Result of {@link #execute} for a call that has been answered. */
     static final long ANSWERED = -1;
 
-    private static final int MSG_DONTWAIT = 0x40;
-    private static final int MSG_NOSIGNAL = 0x4000;
-    private static final int RWF_NOWAIT = 8;
-    private static final int SEEK_CUR = 1;
-    private static final int O_NONBLOCK = 0x800;
-    private static final int O_APPEND = 0x400;
-    private static final int RLIMIT_FSIZE = 1;
     private static final int RLIMIT_FSIZE_UNLIMITED = -1;
 
     private final BorrowedDescriptors descriptors;

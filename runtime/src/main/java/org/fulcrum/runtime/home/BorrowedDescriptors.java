@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
+import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,10 +36,7 @@ final class BorrowedDescriptors implements AutoCloseable {
     private static final int SOCKET = 0140000;
     private static final int REGULAR = 0100000;
     private static final int FIFO = 0010000;
-    private static final int F_SETFL = 4;
-    private static final int O_DIRECT = 0x4000;
     private static final int SETUID_SETGID = 06000;
-    private static final int SO_DOMAIN = 39;
     private static final Set<Integer> INTERNET_DOMAINS = Set.of(2, 10);
 
     /** Types of statfs(2) whose files check the caller at each read or write: proc, sysfs, cgroup and cgroup2. */

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
@@ -17,7 +18,6 @@ final class BorrowedPolls {
     private static final int EVENTS = 4;
     private static final int REVENTS = 6;
     private static final int EVENT_BYTES = 12;
-    private static final int POLLIN = 1;
 
     private final BorrowedDescriptors descriptors;
     private final ResultWriter results;

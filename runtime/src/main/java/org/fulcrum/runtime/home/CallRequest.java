@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.EOFException;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Nr;
@@ -8,8 +9,6 @@ import org.fulcrum.runtime.platform.CallLayout;
 
 /** A forwarded call that arrived from the host. Its bytes are valid only until the stream receives the next frame. */
 final class CallRequest {
-    /** Size of a page, in bytes. */
-    static final int PAGE_BYTES = 4096;
 
     private final FrameStream stream;
     private final long sequence;

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_CORE;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIG_UNBLOCK;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.Mirrors;
 import org.fulcrum.runtime.linux.Mirrors.Mirror;
@@ -9,8 +12,6 @@ import org.fulcrum.runtime.platform.ProcessImage;
 
 /** Ends a deputy with the same signal that ended its body. */
 final class DeputyDeath {
-    private static final int SIG_UNBLOCK = 1;
-    private static final int RLIMIT_CORE = 4;
 
     private DeputyDeath() {}
 
@@ -20,7 +21,7 @@ final class DeputyDeath {
      * @param mirror a mirror that executes no call
      */
     static void kill(Mirrors mirrors, Mirror mirror, int signal) {
-        if (signal == Signals.SIGKILL) {
+        if (signal == SIGKILL) {
             Signals.send(mirrors.pid(), signal);
             return;
         }

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
+import static org.fulcrum.runtime.abi.FileControl.SEEK_CUR;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -20,8 +22,6 @@ import org.fulcrum.runtime.platform.CallLayout;
  * same. Otherwise, a figure that gains a digit between two reads would repeat a byte of the file. Not thread-safe.
  */
 final class FigureReads {
-    private static final int SEEK_SET = 0;
-    private static final int SEEK_CUR = 1;
 
     /** Number of descriptors whose texts are stored. The descriptors that were read last stay. */
     private static final int MAX_TEXTS = 64;

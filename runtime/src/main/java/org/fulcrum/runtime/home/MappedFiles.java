@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -29,12 +31,10 @@ import org.fulcrum.runtime.wire.Wire;
  * thread-safe.
  */
 final class MappedFiles {
-    private static final long MAP_FIXED = 0x10;
 
     /** Flags that would load pages into the deputy, which never uses them: MAP_LOCKED and MAP_POPULATE. */
     private static final long LOADING_FLAGS = 0x2000 | 0x8000;
 
-    private static final long MAP_FIXED_NOREPLACE = 0x10_0000;
 
     private final Mirrors mirrors;
     private final FileServices files;

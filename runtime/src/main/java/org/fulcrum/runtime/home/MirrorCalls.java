@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -24,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /** Passes calls to mirrors, and handles the result when a mirror's socket delivers it. Not thread-safe. */
 final class MirrorCalls {
     private static final long BUFFER_ALIGNMENT = 64;
-    private static final int MSG_NOSIGNAL = 0x4000;
     private static final int MIN_PART_BYTES = 1 << 20;
     private static final int STAGING_BYTES = 4096;
     private static final int GETALL = 13;
@@ -171,7 +173,7 @@ final class MirrorCalls {
         long at = 0;
         for (int i = 0; i < call.bufferCount(); i++) {
             if (call.offsetInPage(i) >= 0) {
-                at += call.offsetInPage(i) - (base + at) & CallRequest.PAGE_BYTES - 1;
+                at += call.offsetInPage(i) - (base + at) & PAGE_BYTES - 1;
             }
             addresses[i] = base + at;
             if (!call.isPointedFromBuffer(i)) {
@@ -278,7 +280,7 @@ final class MirrorCalls {
         if (partial ? PartialWrites.brokePipe(mirrors, p.call, result) : result == -Errno.EPIPE && raisesSigpipe(p)) {
             flags |= CallLayout.BROKEN_PIPE;
         }
-        if (result == -Errno.EFBIG && !partial && isSignalPending(p.mirror, Signals.SIGXFSZ)) {
+        if (result == -Errno.EFBIG && !partial && isSignalPending(p.mirror, SIGXFSZ)) {
             flags |= CallLayout.FILE_TOO_LARGE;
         }
         long timeout = (flags & CallLayout.CANCELLED) == 0

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.FileControl.F_DUPFD_CLOEXEC;
+import static org.fulcrum.runtime.abi.FileControl.F_DUPFD;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -11,8 +13,6 @@ import org.fulcrum.runtime.linux.Mirrors.Mirror;
  * the deputy's loop.
  */
 final class OwnDescriptors {
-    private static final int F_DUPFD = 0;
-    private static final int F_DUPFD_CLOEXEC = 1030;
 
     private final Deputy deputy;
 

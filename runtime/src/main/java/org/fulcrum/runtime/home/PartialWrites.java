@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.fulcrum.runtime.abi.Nr;
@@ -29,7 +30,7 @@ final class PartialWrites {
                                         Objects.requireNonNull(mirrors.of(call.tid()))
                                                 .localTid(),
                                         "SigPnd")
-                                & Signals.bit(Signals.SIGPIPE))
+                                & Signals.bit(SIGPIPE))
                         != 0
                 && hasNoReader(mirrors, fd);
     }

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import java.io.IOException;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
@@ -27,7 +28,6 @@ final class SignalRelay {
     /** Maximum number of signals that were sent to the host but not confirmed yet. */
     static final int WINDOW = 8;
 
-    private static final int MSG_DONTWAIT = 0x40;
 
     private final int listener;
     private final Epoll epoll;

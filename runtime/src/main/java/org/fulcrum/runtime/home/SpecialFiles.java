@@ -1,5 +1,12 @@
 package org.fulcrum.runtime.home;
 
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
 import static org.fulcrum.runtime.linux.Descriptors.option;
 
 import java.io.IOException;
@@ -17,13 +24,6 @@ import org.fulcrum.runtime.platform.CallLayout;
  * ({@link CallLayout#SPECIAL_FILE}). Not thread-safe.
  */
 final class SpecialFiles {
-    private static final int O_WRONLY = 1;
-    private static final int O_RDWR = 2;
-    private static final int O_DIRECT = 0x4000;
-    private static final int SO_TYPE = 3;
-    private static final int SO_DOMAIN = 39;
-    private static final int SOCK_STREAM = 1;
-    private static final int SOCK_DGRAM = 2;
     private static final Set<Integer> INTERNET_DOMAINS = Set.of(2, 10);
 
     private final BorrowedDescriptors descriptors;

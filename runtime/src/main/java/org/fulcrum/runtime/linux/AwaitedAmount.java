@@ -1,5 +1,10 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITFORONE;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_ERRQUEUE;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_OOB;
+import static org.fulcrum.runtime.abi.FileControl.RWF_NOWAIT;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.IntFunction;
@@ -14,11 +19,6 @@ public final class AwaitedAmount {
     /** Amount of a call that waits for everything that the program has requested. */
     public static final long ALL = Long.MAX_VALUE;
 
-    private static final int MSG_OOB = 1;
-    private static final int MSG_DONTWAIT = 0x40;
-    private static final int MSG_ERRQUEUE = 0x2000;
-    private static final int MSG_WAITFORONE = 0x10000;
-    private static final int RWF_NOWAIT = 8;
 
     private AwaitedAmount() {}
 

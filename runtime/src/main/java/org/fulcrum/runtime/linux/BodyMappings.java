@@ -1,16 +1,16 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MAP_NORESERVE;
+import static org.fulcrum.runtime.abi.OpenFlags.MFD_CLOEXEC;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_ANONYMOUS;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 
 /** Maps files of this node into a body while its program runs. All methods must run on the body's tracer thread. */
 public final class BodyMappings {
-    private static final int MAP_PRIVATE = 2;
-    private static final int MFD_CLOEXEC = 1;
-    private static final int MAP_FIXED = 0x10;
-    private static final int MAP_ANONYMOUS = 0x20;
-    private static final int MAP_NORESERVE = 0x4000;
-    private static final long MAP_FIXED_NOREPLACE = 0x10_0000;
 
     private final Body body;
 

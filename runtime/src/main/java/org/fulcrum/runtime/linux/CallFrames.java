@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -37,7 +38,6 @@ final class CallFrames {
      */
     private static final int GAP_BYTES = 176;
 
-    private static final int CLOCK_MONOTONIC = 1;
 
     private final TracedProcess process;
     private final FinishCodeRegion region;

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.fulcrum.runtime.abi.Nr;
@@ -11,7 +13,7 @@ import org.fulcrum.runtime.abi.Registers;
  * admits it too.
  */
 public final class CallMask {
-    private static final long UNBLOCKABLE = Signals.bit(Signals.SIGKILL) | Signals.bit(Signals.SIGSTOP);
+    private static final long UNBLOCKABLE = Signals.bit(SIGKILL) | Signals.bit(SIGSTOP);
 
     private CallMask() {}
 

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.ClockFlags.TIMER_ABSTIME;
+import static org.fulcrum.runtime.abi.Prctl.PR_GET_TID_ADDRESS;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -20,8 +24,6 @@ import org.fulcrum.runtime.platform.Vma;
  * calls. Confined to the tracer thread.
  */
 public final class Capture {
-    private static final int PR_GET_TID_ADDRESS = 40;
-    private static final int TIMER_ABSTIME = 1;
     private static final int SIGACTION_TABLE_BYTES = ProcessImage.SIGNALS * ProcessImage.SIGACTION_BYTES;
     private static final int THREAD_ANSWER_BYTES = 32;
 
@@ -308,7 +310,7 @@ public final class Capture {
         long table = payload.reserve(SIGACTION_TABLE_BYTES);
         List<Step> steps = new ArrayList<>();
         for (int signal = 1; signal <= ProcessImage.SIGNALS; signal++) {
-            if (signal != Signals.SIGKILL && signal != Signals.SIGSTOP) {
+            if (signal != SIGKILL && signal != SIGSTOP) {
                 long at = table + (long) ProcessImage.SIGACTION_BYTES * (signal - 1);
                 steps.add(Step.of("rt_sigaction", Nr.RT_SIGACTION, signal, 0, at, 8));
             }

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC_RAW;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,9 +10,6 @@ import org.fulcrum.runtime.abi.Nr;
 
 /** Clocks of this node and of its time namespace (time_namespaces(7)). Thread-safe. */
 public final class Clocks {
-    private static final int CLOCK_MONOTONIC = 1;
-    private static final int CLOCK_MONOTONIC_RAW = 4;
-    private static final int CLOCK_BOOTTIME = 7;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     /** Max duration of a comparison of two clocks. A slower comparison was interrupted, and is repeated. */

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -15,8 +16,7 @@ import org.fulcrum.runtime.platform.Vma;
  * @param bytes size of the mapping
  */
 record CodeRegion(String marker, int bytes) {
-    private static final int PROT_READ_EXEC = Vma.READ | Vma.EXEC;
-    private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
+    private static final int READ_EXEC = Vma.READ | Vma.EXEC;
 
     /**
      * Returns the address of the region that an earlier move has made, if it is among the mappings. The region may
@@ -26,7 +26,7 @@ record CodeRegion(String marker, int bytes) {
         long start = 0;
         long end = 0;
         for (Vma v : mappings.reversed()) {
-            if (v.protection() == PROT_READ_EXEC && v.path().isEmpty()) {
+            if (v.protection() == READ_EXEC && v.path().isEmpty()) {
                 end = v.end() == start ? end : v.end();
                 start = v.start();
                 if (end - start >= bytes && hasMarker(process, start)) {
@@ -49,7 +49,7 @@ record CodeRegion(String marker, int bytes) {
                 Nr.MMAP,
                 preferred,
                 bytes,
-                PROT_READ_EXEC,
+                READ_EXEC,
                 MAP_PRIVATE_ANONYMOUS,
                 -1,
                 0);

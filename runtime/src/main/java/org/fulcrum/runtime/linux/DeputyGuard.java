@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -61,8 +62,8 @@ final class DeputyGuard implements AutoCloseable {
                 LogEvent.PROGRAM_LOST,
                 "killing process {}: it started another program while it had to execute the runtime's code",
                 pid);
-        Signals.send(pid, Signals.SIGKILL);
-        return new TraceeEnded(new WaitStatus(pid, Signals.SIGKILL));
+        Signals.send(pid, SIGKILL);
+        return new TraceeEnded(new WaitStatus(pid, SIGKILL));
     }
 
     @Override

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MADV_REMOVE;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED_LOCKED;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,18 +17,12 @@ import org.fulcrum.runtime.platform.Vma;
 
 /** Decides which memory of a process is freed when the process becomes a deputy. Thread-safe. */
 final class DeputyMemory {
-    private static final int MADV_DONTNEED = 4;
 
-    /** Frees pages even if they are locked (kernel 5.18, madvise(2)). */
-    private static final int MADV_DONTNEED_LOCKED = 24;
 
-    /** Frees pages of shared memory. Fails if the mapping is locked (madvise(2)). */
-    private static final int MADV_REMOVE = 9;
 
     /** FALLOC_FL_KEEP_SIZE and FALLOC_FL_PUNCH_HOLE (fallocate(2)). */
     private static final int PUNCH_HOLE = 0x1 | 0x2;
 
-    private static final long PAGE_BYTES = 4096;
 
     /** Indexes of arg_start and env_end in {@link ProcFs#stat} (proc_pid_stat(5)). */
     private static final int ARG_START_INDEX = 45;

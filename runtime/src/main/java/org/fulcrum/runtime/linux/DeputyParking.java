@@ -1,5 +1,10 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.FileControl.F_DUPFD_CLOEXEC;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
+import static org.fulcrum.runtime.abi.SignalNumbers.SA_RESTORER;
+import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -23,9 +28,6 @@ import org.fulcrum.runtime.platform.Vma;
  * parasite, the runtime's code in the process. The deputy's memory is empty, and no tracer is attached.
  */
 public final class DeputyParking {
-    private static final long SA_RESTORER = 0x0400_0000L;
-    private static final int POLLIN = 1;
-    private static final int MSG_DONTWAIT = 0x40;
     private static final long LISTENER_TIMEOUT_NANOS = 5_000_000_000L;
 
     private DeputyParking() {}
@@ -68,7 +70,7 @@ public final class DeputyParking {
         public boolean moveSocket(int descriptor, Mirrors.Mirror idleMirror) {
             int slot = Objects.requireNonNull(runtimeDescriptors().get(descriptor));
             long newDescriptor =
-                    mirrors.call(idleMirror, Nr.FCNTL, descriptor, TraceeDescriptors.F_DUPFD_CLOEXEC, minDescriptor);
+                    mirrors.call(idleMirror, Nr.FCNTL, descriptor, F_DUPFD_CLOEXEC, minDescriptor);
             if (Kernel.failed(newDescriptor)) {
                 return false;
             }
@@ -168,16 +170,16 @@ public final class DeputyParking {
         if (limits.isEmpty()) {
             return Optional.empty();
         }
-        long soft = limits.get(2 * ResourceLimits.RLIMIT_NOFILE);
-        long hard = limits.get(2 * ResourceLimits.RLIMIT_NOFILE + 1);
+        long soft = limits.get(2 * RLIMIT_NOFILE);
+        long hard = limits.get(2 * RLIMIT_NOFILE + 1);
         long needed = (long) first.getAsInt() + count;
-        if (!ResourceLimits.set(process.pid(), ResourceLimits.RLIMIT_NOFILE, needed, Math.max(hard, needed))) {
+        if (!ResourceLimits.set(process.pid(), RLIMIT_NOFILE, needed, Math.max(hard, needed))) {
             return Optional.empty();
         }
         try {
             return Optional.of(process.descriptors().pairs(count, first.getAsInt()));
         } finally {
-            ResourceLimits.set(process.pid(), ResourceLimits.RLIMIT_NOFILE, soft, hard);
+            ResourceLimits.set(process.pid(), RLIMIT_NOFILE, soft, hard);
         }
     }
 

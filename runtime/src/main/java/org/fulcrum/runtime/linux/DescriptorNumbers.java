@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
@@ -39,7 +40,7 @@ public final class DescriptorNumbers {
         if (count <= FEW_DESCRIPTORS) {
             return OptionalInt.empty();
         }
-        long limit = ResourceLimits.soft(pid, ResourceLimits.RLIMIT_NOFILE);
+        long limit = ResourceLimits.soft(pid, RLIMIT_NOFILE);
         int[] open = RuntimeSockets.allDescriptors(pid);
         return limit < 0
                         || count <= limit / LIMIT_DIVISOR
@@ -63,10 +64,10 @@ public final class DescriptorNumbers {
         OptionalInt above = firstAboveLimit(pid, count);
         List<Long> limits = above.isEmpty() ? List.of() : ResourceLimits.all(pid);
         return limits.isEmpty()
-                || limits.get(2 * ResourceLimits.RLIMIT_NOFILE + 1) >= (long) above.getAsInt() + count
+                || limits.get(2 * RLIMIT_NOFILE + 1) >= (long) above.getAsInt() + count
                 || RuntimeLimits.mayRaiseHardLimits()
                 || fitsBelow(
-                        limits.get(2 * ResourceLimits.RLIMIT_NOFILE),
+                        limits.get(2 * RLIMIT_NOFILE),
                         highestMinDescriptor(pid, count),
                         RuntimeSockets.allDescriptors(pid),
                         count);
@@ -100,7 +101,7 @@ public final class DescriptorNumbers {
 
     /** Returns the highest possible number that leaves room for the mirrors of threads created later. */
     static int highestMinDescriptor(int pid, int count) {
-        long soft = ResourceLimits.soft(pid, ResourceLimits.RLIMIT_NOFILE);
+        long soft = ResourceLimits.soft(pid, RLIMIT_NOFILE);
         int limit = soft < 0 ? NOFILE_FALLBACK : (int) Math.min(soft, FIRST_RESERVED_DESCRIPTOR);
         return Math.max(3, limit - count - SPARE_DESCRIPTORS);
     }

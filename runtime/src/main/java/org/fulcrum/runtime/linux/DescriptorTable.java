@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,8 +21,6 @@ import org.fulcrum.runtime.abi.Nr;
  */
 public record DescriptorTable(Map<Integer, Kind> special, Map<Integer, Long> signalMasks) {
     private static final DescriptorTable EMPTY = new DescriptorTable(Map.of(), Map.of());
-    private static final int AT_CWD = -100;
-    private static final int O_DIRECTORY_CLOEXEC = 0x1_0000 | 0x8_0000;
 
     /** Size of the buffer for directory entries, bytes. */
     private static final int ENTRIES_BYTES = 1 << 16;
@@ -73,7 +73,7 @@ public record DescriptorTable(Map<Integer, Kind> special, Map<Integer, Long> sig
      */
     public static DescriptorTable read(int pid) throws IOException {
         NativeMemory path = NativeMemory.ofString("/proc/" + pid + "/fd");
-        int directory = (int) Kernel.call(Nr.OPENAT, AT_CWD, path.address(), O_DIRECTORY_CLOEXEC, 0);
+        int directory = (int) Kernel.call(Nr.OPENAT, AT_FDCWD, path.address(), O_DIRECTORY_CLOEXEC, 0);
         if (directory < 0) {
             throw new IOException("listing the descriptors of process " + pid + ": " + Kernel.errnoName(-directory));
         }

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SocketFlags.SCM_RIGHTS;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
+import static org.fulcrum.runtime.abi.FileControl.F_GETFL;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import org.fulcrum.runtime.abi.Nr;
 
 /** Operations on descriptors of this runtime and of other processes (pidfd_getfd(2), unix(7)). Thread-safe. */
@@ -18,10 +22,6 @@ public final class Descriptors {
     private static final int CONTROL = 96;
     private static final int CONTROL_BYTES = 24;
     private static final int CMSG_LENGTH = 20;
-    private static final int F_GETFL = 3;
-    private static final int SOL_SOCKET = 1;
-    private static final int SO_SNDBUF = 7;
-    private static final int SCM_RIGHTS = 1;
 
     private Descriptors() {}
 

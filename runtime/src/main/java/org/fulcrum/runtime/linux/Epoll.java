@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.OpenFlags.EFD_NONBLOCK;
+import static org.fulcrum.runtime.abi.PollEvents.EPOLLONESHOT;
+import static org.fulcrum.runtime.abi.PollEvents.EPOLLIN;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 
@@ -10,13 +13,10 @@ import org.fulcrum.runtime.abi.Nr;
 public final class Epoll implements AutoCloseable {
     private static final int MAX_EVENTS = 64;
     private static final int EVENT_BYTES = 12;
-    private static final int EPOLLIN = 1;
     private static final int ADD = 1;
     private static final int REMOVE = 2;
     private static final int MODIFY = 3;
-    private static final int EPOLLONESHOT = 1 << 30;
     private static final int CLOEXEC = 0x80000;
-    private static final int EFD_NONBLOCK = 0x800;
 
     private final int fd;
     private final int wakeFd;

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED_FIXED_NORESERVE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_FIXED_NORESERVE;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +26,6 @@ final class FileCopies {
     /** Max length of the name for memfd_create(2), in bytes. */
     private static final int MAX_NAME_BYTES = 249;
 
-    private static final int MAP_PRIVATE_FIXED_NORESERVE = 0x2 | 0x10 | 0x4000;
 
     private final TracedProcess process;
     private final Map<Vma, Long> descriptors = new LinkedHashMap<>();
@@ -74,14 +75,14 @@ final class FileCopies {
                 process.leader(),
                 List.of(
                         Step.of(action, Nr.FTRUNCATE, fd, v.offset() + v.length()),
-                        mapStep(v, Vma.READ | Vma.WRITE, SharedObjects.MAP_SHARED_FIXED_NORESERVE, fd)));
+                        mapStep(v, Vma.READ | Vma.WRITE, MAP_SHARED_FIXED_NORESERVE, fd)));
     }
 
     /** Returns the steps that map the filled copies as the program had mapped their originals. */
     List<Step> finishSteps() {
         List<Step> steps = new ArrayList<>();
         descriptors.forEach((v, fd) -> {
-            int flags = v.shared() ? SharedObjects.MAP_SHARED_FIXED_NORESERVE : MAP_PRIVATE_FIXED_NORESERVE;
+            int flags = v.shared() ? MAP_SHARED_FIXED_NORESERVE : MAP_PRIVATE_FIXED_NORESERVE;
             steps.add(mapStep(v, v.protection(), flags, fd));
             steps.add(Step.of("close", Nr.CLOSE, fd));
             steps.addAll(MappingAdvice.steps(v, 0));

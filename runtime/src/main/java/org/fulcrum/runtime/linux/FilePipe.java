@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.FileControl.F_GETPIPE_SZ;
+import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -11,10 +15,6 @@ import org.fulcrum.runtime.abi.Nr;
 public final class FilePipe implements AutoCloseable {
     private static final int WANTED_BYTES = 4 << 20;
     private static final int UNPRIVILEGED_BYTES = 1 << 20; // default of /proc/sys/fs/pipe-max-size
-    private static final int PAGE_BYTES = 4096;
-    private static final int O_CLOEXEC = 0x80000;
-    private static final int F_SETPIPE_SZ = 1031;
-    private static final int F_GETPIPE_SZ = 1032;
     private static final int F_MORE = 4;
 
     private final int readEnd;
@@ -36,7 +36,7 @@ public final class FilePipe implements AutoCloseable {
 
     /** Returns the max number of bytes that the pipe can take at once, whatever their offset within a page. */
     public long capacity() {
-        return capacity - PAGE_BYTES;
+        return capacity - (int) PAGE_BYTES;
     }
 
     /**

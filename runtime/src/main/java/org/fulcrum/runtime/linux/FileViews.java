@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MREMAP_DONTUNMAP;
+import static org.fulcrum.runtime.abi.MapFlags.MREMAP_MAYMOVE_FIXED;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,9 +20,6 @@ import org.fulcrum.runtime.platform.Vma;
  * place. Confined to the tracer thread.
  */
 final class FileViews {
-    private static final long PAGE_BYTES = 4096;
-    private static final int MREMAP_MAYMOVE_FIXED = 1 | 2;
-    private static final int MREMAP_DONTUNMAP = 4;
 
     private final TracedProcess process;
     private final List<Vma> image;

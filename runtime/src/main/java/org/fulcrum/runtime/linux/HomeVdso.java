@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_ANONYMOUS;
+import static org.fulcrum.runtime.abi.MapFlags.MREMAP_MAYMOVE_FIXED;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -19,8 +21,6 @@ import org.fulcrum.runtime.platform.Vma;
  */
 final class HomeVdso {
     private static final String NAME = "[vdso]";
-    private static final int MAP_FIXED_ANONYMOUS = 0x2 | 0x10 | 0x20; // with MAP_PRIVATE
-    private static final int MREMAP_MAYMOVE_FIXED = 3;
 
     private static final class LocalImage {
         static final VdsoImage IMAGE = read();

@@ -1,5 +1,11 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_SIGPENDING;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_AS;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_DATA;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_FIXED_ANONYMOUS_NORESERVE;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
@@ -24,8 +30,6 @@ final class HomecomingRoom {
     private static final int SPARE_SIGNALS = 4096;
 
     private static final int FIRST_REAL_TIME_SIGNAL = 32;
-    private static final int MAP_PRIVATE_FIXED_ANONYMOUS_NORESERVE = 0x2 | 0x10 | 0x20 | 0x4000;
-    private static final long PAGE_BYTES = 4096;
 
     private final TracedProcess process;
     private final List<Runnable> restores = new ArrayList<>();
@@ -44,13 +48,13 @@ final class HomecomingRoom {
         }
         long tableSize =
                 ProcFs.status(process.pid(), "FDSize").map(Long::parseLong).orElse(0L);
-        raise(limits, ResourceLimits.RLIMIT_NOFILE, tableSize + image.threads().size() + SPARE_DESCRIPTORS);
+        raise(limits, RLIMIT_NOFILE, tableSize + image.threads().size() + SPARE_DESCRIPTORS);
         makeForSignals(limits, image);
         long bytes = image.mappings().stream().mapToLong(Vma::length).sum()
                 + ParasiteLayout.regionBytes(image.scratchSlots())
                 + SPARE_BYTES;
-        boolean fitsAddresses = raise(limits, ResourceLimits.RLIMIT_AS, bytes);
-        boolean fitsData = raise(limits, ResourceLimits.RLIMIT_DATA, bytes);
+        boolean fitsAddresses = raise(limits, RLIMIT_AS, bytes);
+        boolean fitsData = raise(limits, RLIMIT_DATA, bytes);
         if (!fitsAddresses || !fitsData) {
             process.shrinkScratch(SignalRequeue.requiredSlots(image));
         }
@@ -70,8 +74,8 @@ final class HomecomingRoom {
         long queued = ProcFs.status(process.pid(), "SigQ") // signals of all processes of the user, and the limit
                 .map(figures -> Long.parseLong(figures.substring(0, figures.indexOf('/'))))
                 .orElse(0L);
-        long hard = limits.get(2 * ResourceLimits.RLIMIT_SIGPENDING + 1);
-        if (!raise(limits, ResourceLimits.RLIMIT_SIGPENDING, queued + waiting + SPARE_SIGNALS)
+        long hard = limits.get(2 * RLIMIT_SIGPENDING + 1);
+        if (!raise(limits, RLIMIT_SIGPENDING, queued + waiting + SPARE_SIGNALS)
                 && hard < queued + waiting) {
             throw new KernelException(
                     "queueing " + waiting + " waiting signals under RLIMIT_SIGPENDING of process " + process.pid(),

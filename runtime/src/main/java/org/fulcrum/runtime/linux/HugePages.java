@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_POPULATE_WRITE;
+import static org.fulcrum.runtime.abi.Prctl.PR_GET_THP_DISABLE;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_THP_DISABLE;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +21,9 @@ import org.fulcrum.runtime.platform.VmaFlag;
  * only small pages. Confined to the tracer thread.
  */
 final class HugePages {
-    /** Size of a transparent huge page, in bytes. */
-    static final long BYTES = 2 << 20;
+
 
     private static final Path SETTING = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
-    private static final int PR_SET_THP_DISABLE = 41;
-    private static final int PR_GET_THP_DISABLE = 42;
-    private static final int MADV_POPULATE_WRITE = 23;
 
     /** Number of pages per batch. Each batch restores the setting of the process, even if the runtime dies. */
     private static final int PAGES_PER_BATCH = ParasiteLayout.MAX_STEPS - 2;
@@ -43,7 +43,7 @@ final class HugePages {
     static void keepSparseBlocksSmall(TracedProcess process, PageRuns runs, List<Vma> mappings) {
         boolean always = KernelFiles.read(SETTING).contains("[always]");
         List<Vma> eligible = mappings.stream()
-                .filter(v -> !v.shared() && v.length() >= BYTES)
+                .filter(v -> !v.shared() && v.length() >= HUGE_PAGE_BYTES)
                 .filter(v -> v.has(VmaFlag.HUGE) || always && !v.has(VmaFlag.NOT_HUGE))
                 .toList();
         List<Long> pages = eligible.isEmpty() ? List.of() : firstPagesOfSparseBlocks(runs, eligible);
@@ -69,14 +69,14 @@ final class HugePages {
         int index = 0;
         for (PageRun run : runs) {
             // Only the first and the last block of a range can have gaps.
-            for (long page : new long[] {run.start(), Math.max(run.start(), run.end() - 1 & -BYTES)}) {
-                long block = page & -BYTES;
-                while (index < mappings.size() && mappings.get(index).end() < block + BYTES) {
+            for (long page : new long[] {run.start(), Math.max(run.start(), run.end() - 1 & -HUGE_PAGE_BYTES)}) {
+                long block = page & -HUGE_PAGE_BYTES;
+                while (index < mappings.size() && mappings.get(index).end() < block + HUGE_PAGE_BYTES) {
                     index++;
                 }
                 boolean isEligible =
                         index < mappings.size() && mappings.get(index).start() <= block;
-                if (isEligible && block != lastBlock && (run.start() > block || run.end() < block + BYTES)) {
+                if (isEligible && block != lastBlock && (run.start() > block || run.end() < block + HUGE_PAGE_BYTES)) {
                     pages.add(page);
                     lastBlock = block;
                 }

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SI_KERNEL;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -203,7 +205,7 @@ public final class Injection {
             }
             if (isNewThread(status)) {
                 newTid = (int) ptrace.eventMessage(tid);
-            } else if (status.event() == 0 && status.signal() == Signals.SIGTRAP && isBreakpoint(tid)) {
+            } else if (status.event() == 0 && status.signal() == SIGTRAP && isBreakpoint(tid)) {
                 return;
             }
         }
@@ -211,7 +213,7 @@ public final class Injection {
 
     /** Returns false for a SIGTRAP that was pending in the program. Such a signal is lost. */
     private boolean isBreakpoint(int tid) {
-        return SignalInfo.code(ptrace.signalInfo(tid)) == SignalInfo.SI_KERNEL;
+        return SignalInfo.code(ptrace.signalInfo(tid)) == SI_KERNEL;
     }
 
     private static int size(int steps) {

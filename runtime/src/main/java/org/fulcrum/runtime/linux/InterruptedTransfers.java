@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.FileControl.SPLICE_F_NONBLOCK;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -15,7 +16,6 @@ import org.fulcrum.runtime.abi.TransferRules;
  * Confined to the tracer thread.
  */
 final class InterruptedTransfers {
-    private static final int SPLICE_F_NONBLOCK = 2;
     private static final long CURRENT_POSITION = -1;
     private static final int VECTOR_BYTES = 16;
     private static final int MAX_VECTORS = 1024;

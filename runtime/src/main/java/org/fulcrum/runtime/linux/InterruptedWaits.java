@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAIT;
+import static org.fulcrum.runtime.abi.FutexOps.FUTEX_COMMAND;
+import static org.fulcrum.runtime.abi.ClockFlags.TIMER_ABSTIME;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -22,7 +26,6 @@ final class InterruptedWaits {
     /** Min waited time that is subtracted from a timeout, in nanoseconds. */
     private static final long MIN_WAITED_NANOS = 1_000_000;
 
-    private static final int CLOCK_MONOTONIC = 1;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -31,9 +34,6 @@ final class InterruptedWaits {
     private static final long MAX_SECONDS = 3_155_760_000L;
 
     private static final int TIMESPEC_BYTES = 16;
-    private static final int TIMER_ABSTIME = 1;
-    private static final int FUTEX_COMMAND = 0x7f;
-    private static final int FUTEX_WAIT = 0;
 
     private static final int RED_ZONE_BYTES = 128;
 

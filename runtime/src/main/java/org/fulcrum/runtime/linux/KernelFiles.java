@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Nr;
@@ -16,8 +18,6 @@ public final class KernelFiles {
     /** Max length of a path in bytes, including the zero at its end (PATH_MAX). */
     private static final int PATH_BYTES = 4096;
 
-    private static final int AT_CWD = -100;
-    private static final int O_CLOEXEC = 0x8_0000;
     private static final ThreadLocal<NativeMemory> BUFFER =
             ThreadLocal.withInitial(() -> new NativeMemory(PATH_BYTES + FIRST_BYTES));
 
@@ -34,7 +34,7 @@ public final class KernelFiles {
         }
         NativeMemory buffer = BUFFER.get();
         buffer.put(0, path, 0, path.length);
-        int fd = (int) Kernel.call(Nr.OPENAT, AT_CWD, buffer.address(), O_CLOEXEC, 0);
+        int fd = (int) Kernel.call(Nr.OPENAT, AT_FDCWD, buffer.address(), O_CLOEXEC, 0);
         if (fd < 0) {
             return new byte[0];
         }

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_NO_NEW_PRIVS;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -26,7 +27,6 @@ public final class KernelProbe {
     private static final int TSYNC = 1;
     private static final int TSYNC_ESRCH = 1 << 4;
     private static final int WAIT_KILLABLE_RECV = 1 << 5;
-    private static final int PR_SET_NO_NEW_PRIVS = 38;
     private static final int PROBE_PID = 4711;
 
     private KernelProbe() {}

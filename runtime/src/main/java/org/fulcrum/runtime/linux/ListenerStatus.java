@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import org.fulcrum.runtime.abi.Nr;
 
 /**
@@ -7,8 +9,6 @@ import org.fulcrum.runtime.abi.Nr;
  * open file, which takes a third of the time of opening the file for each reading. Confined to one thread.
  */
 public final class ListenerStatus implements AutoCloseable {
-    private static final int O_CLOEXEC = 0x8_0000;
-    private static final int AT_CWD = -100;
     private static final int TEXT_BYTES = 4096;
     private static final long STATE = 0x093a_6574_6174_53L; // "State:" and a tab, little-endian
     private static final long SIGNALS = 0x3a64_6e50_6468_53L; // "ShdPnd:"
@@ -30,7 +30,7 @@ public final class ListenerStatus implements AutoCloseable {
      */
     public ListenerStatus(int tid) {
         NativeMemory path = NativeMemory.ofString("/proc/" + tid + "/status");
-        file = (int) Kernel.call(Nr.OPENAT, AT_CWD, path.address(), O_CLOEXEC, 0);
+        file = (int) Kernel.call(Nr.OPENAT, AT_FDCWD, path.address(), O_CLOEXEC, 0);
     }
 
     /**

@@ -1,5 +1,11 @@
 package org.fulcrum.runtime.linux;
 
+import org.fulcrum.runtime.abi.Errno;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_PEERCRED;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
 import com.sun.jna.LastErrorException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,10 +33,10 @@ public final class LocalConnection implements AutoCloseable {
 
     static LocalConnection of(int fd, int idleMillis) {
         long[] timeout = {idleMillis / 1000, idleMillis % 1000 * 1000L};
-        SocketCalls.setsockopt(fd, SocketCalls.SOL_SOCKET, SocketCalls.SO_RCVTIMEO, timeout, 16);
-        SocketCalls.setsockopt(fd, SocketCalls.SOL_SOCKET, SocketCalls.SO_SNDTIMEO, timeout, 16);
+        SocketCalls.setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, timeout, 16);
+        SocketCalls.setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, timeout, 16);
         int[] credentials = new int[3];
-        SocketCalls.getsockopt(fd, SocketCalls.SOL_SOCKET, SocketCalls.SO_PEERCRED, credentials, new int[] {12});
+        SocketCalls.getsockopt(fd, SOL_SOCKET, SO_PEERCRED, credentials, new int[] {12});
         return new LocalConnection(fd, new PeerCredentials(credentials[0], credentials[1], credentials[2]));
     }
 
@@ -84,7 +90,7 @@ public final class LocalConnection implements AutoCloseable {
         byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
         for (int done = 0; done < bytes.length; ) {
             byte[] rest = done == 0 ? bytes : Arrays.copyOfRange(bytes, done, bytes.length);
-            done += (int) retry(() -> SocketCalls.send(fd, rest, rest.length, SocketCalls.MSG_NOSIGNAL));
+            done += (int) retry(() -> SocketCalls.send(fd, rest, rest.length, MSG_NOSIGNAL));
         }
     }
 
@@ -109,10 +115,10 @@ public final class LocalConnection implements AutoCloseable {
             try {
                 return call.run();
             } catch (LastErrorException failed) {
-                if (failed.getErrorCode() == SocketCalls.EAGAIN) {
+                if (failed.getErrorCode() == Errno.EAGAIN) {
                     throw new IOException("the caller sent or read nothing before the timeout", failed);
                 }
-                if (failed.getErrorCode() != SocketCalls.EINTR) {
+                if (failed.getErrorCode() != Errno.EINTR) {
                     throw new IOException("the connection to the caller failed: " + failed.getMessage(), failed);
                 }
             }

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
 import com.sun.jna.LastErrorException;
 import java.nio.charset.StandardCharsets;
 
@@ -16,9 +20,9 @@ public final class LocalDatagram {
         byte[] address = SocketCalls.address(socket.replaceFirst("^@", "\0").getBytes(StandardCharsets.UTF_8));
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         try {
-            int fd = SocketCalls.socket(SocketCalls.AF_UNIX, SocketCalls.SOCK_DGRAM | SocketCalls.SOCK_CLOEXEC, 0);
+            int fd = SocketCalls.socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
             try {
-                SocketCalls.sendto(fd, bytes, bytes.length, SocketCalls.MSG_NOSIGNAL, address, address.length);
+                SocketCalls.sendto(fd, bytes, bytes.length, MSG_NOSIGNAL, address, address.length);
                 return true;
             } finally {
                 SocketCalls.close(fd);

@@ -1,5 +1,10 @@
 package org.fulcrum.runtime.linux;
 
+import org.fulcrum.runtime.abi.Errno;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SHUT_RDWR;
 import com.sun.jna.LastErrorException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +46,7 @@ public final class LocalSocket implements AutoCloseable {
             Files.createDirectories(path.getParent());
         }
         Files.deleteIfExists(path);
-        int fd = SocketCalls.socket(SocketCalls.AF_UNIX, SocketCalls.SOCK_STREAM | SocketCalls.SOCK_CLOEXEC, 0);
+        int fd = SocketCalls.socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
         try {
             byte[] address = SocketCalls.address(name);
             SocketCalls.bind(fd, address, address.length);
@@ -64,12 +69,12 @@ public final class LocalSocket implements AutoCloseable {
         while (!closed) {
             try {
                 return LocalConnection.of(
-                        SocketCalls.accept4(fd, new byte[0], new int[1], SocketCalls.SOCK_CLOEXEC), idleMillis);
+                        SocketCalls.accept4(fd, new byte[0], new int[1], SOCK_CLOEXEC), idleMillis);
             } catch (LastErrorException failed) {
                 if (closed) {
                     break;
                 }
-                if (failed.getErrorCode() != SocketCalls.EINTR) {
+                if (failed.getErrorCode() != Errno.EINTR) {
                     throw new IOException("cannot accept a connection on " + path + ": " + failed.getMessage(), failed);
                 }
             }
@@ -84,7 +89,7 @@ public final class LocalSocket implements AutoCloseable {
         }
         closed = true;
         try {
-            SocketCalls.shutdown(fd, SocketCalls.SHUT_RDWR);
+            SocketCalls.shutdown(fd, SHUT_RDWR);
             SocketCalls.close(fd);
             Files.deleteIfExists(path);
         } catch (LastErrorException | IOException alreadyGone) {

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -11,8 +13,6 @@ import org.fulcrum.runtime.platform.Vma;
 
 /** Reaches the file behind a mapping of another process. */
 public final class MappingFile {
-    private static final int AT_CWD = -100;
-    private static final int O_NONBLOCK_CLOEXEC = 0x800 | 0x8_0000;
 
     private MappingFile() {}
 
@@ -60,6 +60,6 @@ public final class MappingFile {
 
     private static int open(String path) {
         NativeMemory name = NativeMemory.ofString(path);
-        return (int) Kernel.call(Nr.OPENAT, AT_CWD, name.address(), O_NONBLOCK_CLOEXEC, 0);
+        return (int) Kernel.call(Nr.OPENAT, AT_FDCWD, name.address(), O_NONBLOCK_CLOEXEC, 0);
     }
 }

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import java.lang.ref.Reference;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -9,8 +11,6 @@ import org.fulcrum.runtime.abi.Nr;
  * query cannot disturb the process. The first query opens {@code /proc/PID/maps}. Thread-safe.
  */
 public final class MappingQuery implements AutoCloseable {
-    private static final int AT_CWD = -100;
-    private static final int O_CLOEXEC = 0x8_0000;
     private static final long PROCMAP_QUERY = 0xc068_6611L;
     private static final int ONLY_WRITABLE = 2;
 
@@ -70,7 +70,7 @@ public final class MappingQuery implements AutoCloseable {
     private boolean open() {
         NativeMemory path = NativeMemory.ofString("/proc/" + pid + "/maps");
         try {
-            fd = (int) Kernel.call(Nr.OPENAT, AT_CWD, path.address(), O_CLOEXEC);
+            fd = (int) Kernel.call(Nr.OPENAT, AT_FDCWD, path.address(), O_CLOEXEC);
         } finally {
             Reference.reachabilityFence(path);
         }

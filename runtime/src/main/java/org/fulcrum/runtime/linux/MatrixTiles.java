@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Prctl.ARCH_REQ_XCOMP_PERM;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -30,7 +31,7 @@ final class MatrixTiles {
                         Step.of(
                                 "enabling AMX, which the program is using",
                                 Nr.ARCH_PRCTL,
-                                SettingsCalls.ARCH_REQ_XCOMP_PERM,
+                                ARCH_REQ_XCOMP_PERM,
                                 SettingsCalls.XFEATURE_XTILEDATA),
                         Step.of("using a tile of AMX", ParasiteLayout.USE_TILES)));
         // A trial: at home, the registers are set only after the commit.

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.FileControl.F_GET_SEALS;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -17,8 +19,6 @@ import org.fulcrum.runtime.platform.Vma;
 
 /** Finds the descriptors of shared memory that is also mapped. */
 public final class MemoryDescriptors {
-    private static final int O_CLOEXEC = 0x80000;
-    private static final int F_GET_SEALS = 1034;
 
     /** F_SEAL_SHRINK, F_SEAL_GROW, F_SEAL_WRITE and F_SEAL_FUTURE_WRITE. */
     private static final long CONTENT_SEALS = 0x1e;

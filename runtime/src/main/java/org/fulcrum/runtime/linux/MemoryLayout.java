@@ -1,5 +1,16 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR_CLOEXEC_NOFOLLOW;
+import static org.fulcrum.runtime.abi.MapFlags.MLOCK_ONFAULT;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_MM_MAP;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_MM;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_GROWSDOWN;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_NORESERVE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_ANONYMOUS;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -24,23 +35,12 @@ import org.fulcrum.runtime.platform.VmaFlag;
  * are empty. Mappings that will receive pages stay writable until {@link #finish}. Confined to the tracer thread.
  */
 final class MemoryLayout {
-    private static final int MAP_SHARED = 1;
-    private static final int MAP_PRIVATE = 2;
-    private static final int MAP_FIXED = 0x10;
-    private static final int MAP_ANONYMOUS = 0x20;
-    private static final int MAP_GROWSDOWN = 0x100;
-    private static final int MAP_NORESERVE = 0x4000;
-    private static final int PR_SET_MM = 35;
-    private static final int PR_SET_MM_MAP = 14;
     private static final int MM_MAP_BYTES = 104;
-    private static final int MLOCK_ONFAULT = 1;
     private static final int STEPS_PER_BATCH = 2000;
 
     /** Max number of descriptors that wait in a socket. With about 270, the sender would block. */
     private static final int FILES_PER_BATCH = 64;
 
-    private static final int O_RDWR_CLOEXEC_NOFOLLOW = 2 | 0x80000 | 0x20000;
-    private static final int O_RDONLY_CLOEXEC = 0x80000;
 
     private final TracedProcess process;
     private final ProcessImage image;

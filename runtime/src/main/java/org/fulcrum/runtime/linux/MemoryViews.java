@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED_FIXED_NORESERVE;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
@@ -33,7 +34,7 @@ final class MemoryViews {
                         address,
                         part.length(),
                         Vma.READ | Vma.WRITE,
-                        SharedObjects.MAP_SHARED_FIXED_NORESERVE,
+                        MAP_SHARED_FIXED_NORESERVE,
                         memory.descriptors().getFirst(),
                         part.start());
                 views.add(new PageRun(address, address + part.length()));

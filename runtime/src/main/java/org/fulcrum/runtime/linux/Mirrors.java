@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -20,10 +22,8 @@ import org.jspecify.annotations.Nullable;
  * may use an instance.
  */
 public final class Mirrors implements DescriptorOwner, AutoCloseable {
-    private static final int MSG_DONTWAIT = 0x40;
     private static final long CHECK_INTERVAL_NANOS = 50_000;
     private static final long END_TIMEOUT_NANOS = 20_000_000_000L;
-    private static final int MSG_NOSIGNAL = 0x4000;
     private static final int CLONE_ARGS_STACK = 40;
     private static final int CLONE_ARGS_STACK_SIZE = 48;
 

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MADV_REMOVE;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -19,10 +22,7 @@ import org.fulcrum.runtime.abi.Nr;
  */
 public final class NativeMemory {
     private static final long ALIGNMENT_BYTES = 64;
-    private static final long PAGE_BYTES = 4096;
     private static final long MIN_DISCARD_BYTES = 32 << 10;
-    private static final int MADV_DONTNEED = 4;
-    private static final int MADV_REMOVE = 9;
 
     private final MemorySegment segment;
 

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Rlimit.PRIO_PROCESS;
 import java.util.Collection;
 import java.util.Iterator;
 import org.fulcrum.runtime.abi.Nr;
@@ -12,7 +13,6 @@ public final class Niceness {
     /** Nice value of a node's runtime. The scheduler gives such a thread the weight of nine ordinary threads. */
     private static final int RUNTIME = -10;
 
-    private static final int PRIO_PROCESS = 0;
 
     /** The system call getpriority returns this number minus the nice value. */
     private static final int ORIGIN = 20;

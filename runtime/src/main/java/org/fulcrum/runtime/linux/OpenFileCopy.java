@@ -1,5 +1,15 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.PollEvents.POLLERR;
+import static org.fulcrum.runtime.abi.FileControl.ICANON;
+import static org.fulcrum.runtime.abi.FileControl.TIOCGPTN;
+import static org.fulcrum.runtime.abi.FileControl.TCGETS;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVLOWAT;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_ERROR;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 import java.util.function.IntUnaryOperator;
 import org.fulcrum.runtime.abi.Nr;
 
@@ -9,14 +19,6 @@ import org.fulcrum.runtime.abi.Nr;
  * Belongs to one thread.
  */
 public final class OpenFileCopy implements AutoCloseable {
-    private static final int O_NONBLOCK = 0x800;
-    private static final int SO_TYPE = 3;
-    private static final int SO_ERROR = 4;
-    private static final int SO_RCVLOWAT = 18;
-    private static final long TCGETS = 0x5401;
-    private static final long TIOCGPTN = 0x8004_5430L;
-    private static final int ICANON = 2;
-    private static final int POLLERR = 8;
     private static final int POLLFD_BYTES = 8;
 
     /** Offset of revents in struct pollfd. */
@@ -72,7 +74,7 @@ public final class OpenFileCopy implements AutoCloseable {
     }
 
     boolean isStreamSocket() {
-        return Descriptors.option(fd, SO_TYPE) == SocketCalls.SOCK_STREAM;
+        return Descriptors.option(fd, SO_TYPE) == SOCK_STREAM;
     }
 
     /** Returns the min number of bytes that a receive waits for (socket(7), SO_RCVLOWAT). */
@@ -104,7 +106,7 @@ public final class OpenFileCopy implements AutoCloseable {
 
     private boolean readOption(int option) {
         value.putInt(VALUE_BYTES, VALUE_BYTES);
-        return Kernel.call(Nr.GETSOCKOPT, fd, SocketCalls.SOL_SOCKET, option, value.address(), value.at(VALUE_BYTES), 0)
+        return Kernel.call(Nr.GETSOCKOPT, fd, SOL_SOCKET, option, value.address(), value.at(VALUE_BYTES), 0)
                 == 0;
     }
 

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -31,8 +33,6 @@ public final class PageTransfer {
 
     private static final int VECTOR_BYTES = 16;
     private static final int HEADER_BYTES = 56;
-    private static final int MSG_WAITALL = 0x100;
-    private static final int MSG_NOSIGNAL = 0x4000;
     private static final int CALLS_PER_BATCH = 4;
 
     private final TracedProcess process;

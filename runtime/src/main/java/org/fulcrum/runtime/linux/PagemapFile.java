@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashSet;
@@ -14,7 +15,6 @@ import org.fulcrum.runtime.platform.Vma;
  * words, and sends them too.
  */
 final class PagemapFile implements AutoCloseable {
-    static final int PAGE_BYTES = 4096;
     private static final int CHUNK_BYTES = 1 << 19;
     static final long PRESENT = 1L << 63;
     private static final long SWAPPED = 1L << 62;

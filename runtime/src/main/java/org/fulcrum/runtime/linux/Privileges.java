@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Prctl.CAP_IPC_LOCK;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -16,7 +17,6 @@ public final class Privileges {
     /** CAP_WAKE_ALARM, which pam_systemd(8) gives to all processes of a local session. */
     private static final long SESSION_CAPABILITIES = 1L << 35;
 
-    private static final long CAP_IPC_LOCK = 1L << 14;
 
     private Privileges() {}
 

@@ -1,13 +1,13 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SocketFlags.SO_PROTOCOL;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
+import static org.fulcrum.runtime.abi.SocketFlags.SHUT_RDWR;
 import org.fulcrum.runtime.abi.Nr;
 
 /** The TCP connections of another process. */
 public final class ProcessConnections {
     private static final int STANDARD_STREAMS = 3;
-    private static final int SO_PROTOCOL = 38;
-    private static final int IPPROTO_TCP = 6;
-    private static final int SHUT_RDWR = 2;
 
     private ProcessConnections() {}
 

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import java.lang.ref.Reference;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -9,8 +11,6 @@ import org.fulcrum.runtime.abi.Nr;
  * into another program. It also reaches pages that the process itself may not read.
  */
 public final class ProcessMemoryFile implements AutoCloseable {
-    private static final int AT_CWD = -100;
-    private static final int O_RDWR_CLOEXEC = 0x8_0002;
 
     private int fd;
 
@@ -19,7 +19,7 @@ public final class ProcessMemoryFile implements AutoCloseable {
         NativeMemory path = NativeMemory.ofString("/proc/" + pid + "/mem");
         try {
             fd = (int) Kernel.check(
-                    Kernel.call(Nr.OPENAT, AT_CWD, path.address(), O_RDWR_CLOEXEC),
+                    Kernel.call(Nr.OPENAT, AT_FDCWD, path.address(), O_RDWR_CLOEXEC),
                     "opening the memory of process " + pid);
         } finally {
             Reference.reachabilityFence(path);

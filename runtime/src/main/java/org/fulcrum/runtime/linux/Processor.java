@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import com.sun.jna.Function;
 import com.sun.jna.Pointer;
 import java.util.SortedMap;
@@ -12,8 +14,6 @@ final class Processor {
     private static final int XSAVE_LEAF = 0xd;
     private static final int XSAVE_PARTS = 63;
     private static final int SUPERVISOR = 1;
-    private static final int PAGE_BYTES = 4096;
-    private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
     private static final int READ_WRITE = 3;
     private static final int READ_EXEC = 5;
 

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.platform.Vma;
@@ -10,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * thread needs its own instance.
  */
 public final class ProgramMemory {
-    private static final long PAGE = 4096;
 
     private final int pid;
     private final @Nullable MappingQuery mappings;
@@ -95,7 +95,7 @@ public final class ProgramMemory {
      * could overwrite a byte that another thread has just written.
      */
     private boolean areOuterPagesWritable(long address, long length) {
-        long lastPage = address + length - 1 & -PAGE;
+        long lastPage = address + length - 1 & -PAGE_BYTES;
         return rewriteByte(address) && (lastPage <= address || rewriteByte(lastPage));
     }
 

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +23,6 @@ final class ProtectionKeys {
     /** The last page below 2^47, which the kernel does not map. */
     private static final long UNMAPPED_PAGE = 0x7fff_ffff_f000L;
 
-    private static final int PAGE_BYTES = 4096;
 
     private final TracedProcess process;
 

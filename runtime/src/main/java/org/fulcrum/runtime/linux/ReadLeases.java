@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.FileControl.F_RDLCK;
+import static org.fulcrum.runtime.abi.FileControl.F_GETLEASE;
+import static org.fulcrum.runtime.abi.FileControl.F_SETLEASE;
+import static org.fulcrum.runtime.abi.FileControl.F_SETOWN;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,10 +25,6 @@ import org.fulcrum.runtime.platform.Vma;
  */
 public final class ReadLeases implements AutoCloseable {
 
-    private static final int F_SETOWN = 8;
-    private static final int F_SETLEASE = 1024;
-    private static final int F_GETLEASE = 1025;
-    private static final int F_RDLCK = 0;
 
     /** Number of files from which {@link #add} fails. Each lease needs a descriptor of the runtime. */
     private static final int MAX_FILES = 256;

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.ClockFlags.TIMER_ABSTIME;
 import org.fulcrum.runtime.abi.Nr;
 
 /**
@@ -13,7 +14,6 @@ public final class RemainingTimeout {
     private static final long MICRO_NANOS = 1000;
     private static final int BYTES = 16;
     private static final int FRACTION_AT = 8;
-    private static final int TIMER_ABSTIME = 1;
 
     private final int pid;
     private final RemoteMemory memory = new RemoteMemory();

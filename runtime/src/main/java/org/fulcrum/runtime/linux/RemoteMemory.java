@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.lang.ref.Reference;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -12,7 +13,6 @@ public final class RemoteMemory {
     /** Max size of the buffer that is kept for the next copy, in bytes. */
     private static final int MAX_KEPT_BYTES = 20 << 10;
 
-    private static final long PAGE = 4096;
     /** Max number of memory ranges in one call (IOV_MAX), and the size of the structure that describes one. */
     private static final int MAX_PARTS = 1024;
 
@@ -59,12 +59,12 @@ public final class RemoteMemory {
     /** Returns whether another process can read one byte in each page of a range. */
     boolean canReadEachPage(int pid, long address, long length) {
         long end = address + length;
-        long page = address & -PAGE;
+        long page = address & -PAGE_BYTES;
         while (page < end) {
-            long pages = Math.min((end - page + PAGE - 1) / PAGE, MAX_PARTS);
+            long pages = Math.min((end - page + PAGE_BYTES - 1) / PAGE_BYTES, MAX_PARTS);
             NativeMemory parts = buffer((int) pages * (PART_BYTES + 1)); // small enough to be kept
             for (int i = 0; i < pages; i++) {
-                parts.putLong((long) PART_BYTES * i, page + PAGE * i);
+                parts.putLong((long) PART_BYTES * i, page + PAGE_BYTES * i);
                 parts.putLong((long) PART_BYTES * i + 8, 1);
             }
             vectors.putLong(0, parts.at(PART_BYTES * pages));
@@ -73,7 +73,7 @@ public final class RemoteMemory {
                 return false;
             }
 
-            page += PAGE * pages;
+            page += PAGE_BYTES * pages;
         }
         return true;
     }

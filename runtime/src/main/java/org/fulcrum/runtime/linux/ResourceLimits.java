@@ -1,5 +1,17 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXCPU;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_SIGPENDING;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_AS;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_MEMLOCK;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_RSS;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_STACK;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_DATA;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_CPU;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_CORE;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_FSIZE;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,20 +26,10 @@ import org.fulcrum.runtime.platform.ProcessorClock;
  * Thread-safe.
  */
 public final class ResourceLimits {
-    private static final int RLIMIT_CPU = 0;
-    static final int RLIMIT_DATA = 2;
-    private static final int RLIMIT_STACK = 3;
-    private static final int RLIMIT_CORE = 4;
-    private static final int RLIMIT_RSS = 5;
-    private static final int RLIMIT_MEMLOCK = 8;
-    static final int RLIMIT_AS = 9;
-    static final int RLIMIT_SIGPENDING = 11;
     private static final int[] BODY_LIMITS = {
         RLIMIT_DATA, RLIMIT_STACK, RLIMIT_RSS, RLIMIT_MEMLOCK, RLIMIT_AS, RLIMIT_SIGPENDING, RLIMIT_CORE, RLIMIT_CPU
     };
 
-    private static final int RLIMIT_FSIZE = 1;
-    static final int RLIMIT_NOFILE = 7;
     private static final long UNLIMITED = -1;
     private static final int NAME_COLUMNS = 26;
     private static final int VALUE_COLUMNS = 21;
@@ -143,10 +145,10 @@ public final class ResourceLimits {
         long seconds = (UsageReader.nanos(pid, ProcessorClock.EXACT, new NativeMemory(LIMIT_BYTES)) + awayNanos)
                 / SECOND_NANOS;
         if (hard >= 0 && seconds >= hard) {
-            Signals.send(pid, Signals.SIGKILL);
+            Signals.send(pid, SIGKILL);
         } else if (seconds >= soft) {
             set(pid, RLIMIT_CPU, seconds + 1, hard);
-            Signals.send(pid, Signals.SIGXCPU);
+            Signals.send(pid, SIGXCPU);
         }
     }
 

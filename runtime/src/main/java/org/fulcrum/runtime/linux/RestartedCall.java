@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAIT_BITSET;
+import static org.fulcrum.runtime.abi.FutexOps.FUTEX_COMMAND;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.OptionalInt;
@@ -19,8 +21,6 @@ final class RestartedCall {
     /** Highest clock id of clock_nanosleep(2) that does not belong to a process or thread. */
     private static final int MAX_CLOCK = 15;
 
-    private static final int FUTEX_COMMAND = 0x7f;
-    private static final int FUTEX_WAIT_BITSET = 9;
     private static final int TIMESPEC_BYTES = 16;
     private static final long NANOS = 1_000_000_000L;
 

@@ -1,11 +1,12 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
+import static org.fulcrum.runtime.abi.Prctl.CAP_SYS_RESOURCE;
 import java.nio.file.Path;
 
 /** Limits that the kernel sets for this runtime and its processes. Thread-safe. */
 public final class RuntimeLimits {
     private static final int PID = (int) ProcessHandle.current().pid();
-    private static final int CAP_SYS_RESOURCE = 24;
     private static final long DEFAULT_MAX_MAPPINGS = 65_530;
 
     /** Divisor for the part of the descriptors that stays free for the programs that are already here: 1/16. */
@@ -26,7 +27,7 @@ public final class RuntimeLimits {
 
     /** Returns the max number of descriptors of the runtime. */
     public static long maxDescriptors() {
-        return ResourceLimits.soft(PID, ResourceLimits.RLIMIT_NOFILE);
+        return ResourceLimits.soft(PID, RLIMIT_NOFILE);
     }
 
     /** Returns whether the runtime can open this many descriptors for one more program. */

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_SEQPACKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVLOWAT;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,10 +15,6 @@ import java.util.List;
  * SOCK_SEQPACKET (socket(7), unix(7)).
  */
 final class RuntimeSockets {
-    private static final int SOL_SOCKET = 1;
-    private static final int SO_TYPE = 3;
-    private static final int SO_RCVLOWAT = 18;
-    private static final int SOCK_SEQPACKET = 5;
 
     /** Value of the mark, which no program has a reason to set. */
     private static final int MARK = 0x4675_6c63;

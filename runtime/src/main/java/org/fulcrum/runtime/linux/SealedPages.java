@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS_NORESERVE;
 import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
@@ -15,7 +16,6 @@ import org.fulcrum.runtime.platform.VmaFlag;
  */
 final class SealedPages {
     private static final int READ_WRITE = Vma.READ | Vma.WRITE;
-    private static final int MAP_PRIVATE_ANONYMOUS_NORESERVE = 0x2 | 0x20 | 0x4000;
 
     private final TracedProcess process;
     private final List<Vma> sealed;

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.PollEvents.POLLHUP;
+import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.abi.Errno;
@@ -18,13 +21,10 @@ public final class SeccompListener implements Notifications {
     private static final int ADDFD_BYTES = 24;
     private static final int ADDFD_SET = 1;
     private static final int ADDFD_SEND = 2;
-    private static final int O_CLOEXEC = 0x80000;
     private static final int SYNC_WAKE_UP = 1;
     private static final int NOTIFICATION_BYTES = 80;
     private static final int ARGUMENTS_AT = 32;
     private static final int FLAG_CONTINUE = 1;
-    private static final int POLLIN = 1;
-    private static final int POLLHUP = 0x10;
     private static final int MAX_ERRNO = 4095;
 
     private final int fd;

@@ -1,5 +1,12 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Prctl.ARCH_REQ_XCOMP_PERM;
+import static org.fulcrum.runtime.abi.Prctl.ARCH_GET_XCOMP_PERM;
+import static org.fulcrum.runtime.abi.MapFlags.MCL_ONFAULT;
+import static org.fulcrum.runtime.abi.MapFlags.MCL_FUTURE;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -19,14 +26,7 @@ final class SettingsCalls {
 
     private static final int ITIMERVAL_BYTES = 32;
     private static final long SECOND_MICROS = 1_000_000;
-    private static final int MCL_FUTURE = 2;
-    private static final int MCL_ONFAULT = 4;
-    private static final int MADV_DONTNEED = 4;
-    private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
-    private static final int ARCH_GET_XCOMP_PERM = 0x1022;
-    static final int ARCH_REQ_XCOMP_PERM = 0x1023;
     static final int XFEATURE_XTILEDATA = 18;
-    private static final int PAGE_BYTES = 4096;
 
     private final TracedProcess process;
 

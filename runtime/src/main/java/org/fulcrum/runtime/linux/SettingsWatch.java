@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Rlimit.PRIO_PROCESS;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -23,7 +24,6 @@ public final class SettingsWatch {
     /** Max number of threads that are checked per call, besides the first thread. */
     private static final int MAX_THREADS = 64;
 
-    private static final int PRIO_PROCESS = 0;
 
     private final int pid;
     private final TreeMap<Integer, ThreadScheduling> expected = new TreeMap<>();

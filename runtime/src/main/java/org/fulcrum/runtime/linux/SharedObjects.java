@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED_FIXED_NORESERVE;
+import static org.fulcrum.runtime.abi.OpenFlags.MFD_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,11 +18,7 @@ import org.fulcrum.runtime.platform.Vma;
  * process can reach the old one. Confined to the tracer thread.
  */
 final class SharedObjects {
-    private static final int MFD_CLOEXEC = 1;
-    /** Flags of mmap(2) with which all shared memory is mapped. */
-    static final int MAP_SHARED_FIXED_NORESERVE = 0x1 | 0x10 | 0x4000;
 
-    private static final int O_CLOEXEC = 0x80000;
 
     private final TracedProcess process;
     private final List<OpenMemory> openMemory;

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.FileControl.SEEK_HOLE;
+import static org.fulcrum.runtime.abi.FileControl.SEEK_DATA;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
@@ -13,8 +15,6 @@ import org.fulcrum.runtime.platform.Vma;
  * by write(2) or by a child process. The file behind the memory has all pages (lseek(2), SEEK_DATA).
  */
 final class SharedPages {
-    private static final int SEEK_DATA = 3;
-    private static final int SEEK_HOLE = 4;
 
     /** Max size of shared memory that is sent whole. Reading its holes allocates them. */
     private static final long MAX_WHOLE_BYTES = 256L << 20;

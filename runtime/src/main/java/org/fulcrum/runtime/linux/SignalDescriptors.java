@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import java.io.IOException;
 import java.util.Map;
 
@@ -33,7 +34,7 @@ public final class SignalDescriptors {
      * queue. The set always contains SIGKILL, so it is never empty: an empty set would mark the thread as a mirror.
      */
     public static long listenerMask(long signalfdMask) {
-        return ~Signals.bit(Signals.CANCEL) & ~signalfdMask | Signals.bit(Signals.SIGKILL);
+        return ~Signals.bit(Signals.CANCEL) & ~signalfdMask | Signals.bit(SIGKILL);
     }
 
     /** Returns the signal mask in the text of an fdinfo file. 0 if there is none. */

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SI_KERNEL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SI_TIMER;
+import static org.fulcrum.runtime.abi.SignalNumbers.SI_TKILL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SI_QUEUE;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -7,14 +11,10 @@ import java.nio.ByteOrder;
 public final class SignalInfo {
     private static final int ERRNO_OFFSET = 4;
     private static final int CODE_OFFSET = 8;
-    private static final int SI_QUEUE = -1;
     private static final int MARK = 0x4655_0000;
     private static final int MARK_MASK = 0xffff_0000;
-    private static final int SI_TKILL = -6;
-    private static final int SI_TIMER = -2;
     private static final int TIMER_OFFSET = 16;
     private static final int OVERRUN_OFFSET = 20;
-    static final int SI_KERNEL = 0x80;
 
     private SignalInfo() {}
 

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -38,7 +40,7 @@ final class SignalRemoval {
      */
     static void removeRuntimeSignals(TracedProcess process, int tid) {
         long pending = ProcFs.statusMask(process.hostTid(tid), "SigPnd");
-        for (int signal : new int[] {Signals.SIGPIPE, Signals.SIGXFSZ}) {
+        for (int signal : new int[] {SIGPIPE, SIGXFSZ}) {
             if ((pending & Signals.bit(signal)) != 0) {
                 removeSignal(process, tid, Signals.bit(signal));
             }

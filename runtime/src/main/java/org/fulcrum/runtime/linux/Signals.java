@@ -1,51 +1,37 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGWINCH;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGURG;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTTOU;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTTIN;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTSTP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCONT;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXCPU;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGUSR1;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 
-/** Numbers of the signals that the runtime uses, and methods that send signals (signal(7)). Thread-safe. */
+/** Sends signals, and knows their default actions (signal(7)). Thread-safe. */
 public final class Signals {
-    /** Kills a process. Cannot be caught. */
-    public static final int SIGKILL = 9;
 
-    /** User-defined signal. The runtime uses it to wake a {@link Tracer} thread. */
-    public static final int SIGUSR1 = 10;
 
-    /** Write to a pipe without readers. */
-    public static final int SIGPIPE = 13;
 
-    /** The soft limit on processor time has been reached. */
-    public static final int SIGXCPU = 24;
 
-    /** A file has reached RLIMIT_FSIZE. */
-    public static final int SIGXFSZ = 25;
 
-    /** A child process has stopped, continued or ended. */
-    public static final int SIGCHLD = 17;
 
-    /** Resumes a stopped process. */
-    public static final int SIGCONT = 18;
 
-    /** Stops a process. Cannot be caught. */
-    public static final int SIGSTOP = 19;
 
-    /** Breakpoint: the instruction int3 raises this signal. */
-    public static final int SIGTRAP = 5;
 
-    /** Stop request typed at the terminal. */
-    public static final int SIGTSTP = 20;
 
-    /** A background process reads from the terminal. */
-    public static final int SIGTTIN = 21;
 
-    /** A background process writes to the terminal. */
-    public static final int SIGTTOU = 22;
 
-    /** A socket has urgent data. */
-    public static final int SIGURG = 23;
 
-    /** The size of the terminal window has changed. */
-    public static final int SIGWINCH = 28;
 
     /**
      * Cancels a blocked call of a mirror thread. glibc reserves this number and sends it only to threads of its own

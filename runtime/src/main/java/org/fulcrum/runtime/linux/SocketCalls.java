@@ -1,5 +1,16 @@
 package org.fulcrum.runtime.linux;
 
+import org.fulcrum.runtime.abi.Errno;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_PEERCRED;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SHUT_RDWR;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import java.util.Arrays;
@@ -8,18 +19,6 @@ import java.util.Arrays;
  * Functions of the C library for Unix sockets. If a call fails, it throws {@link LastErrorException} with the errno.
  */
 final class SocketCalls {
-    static final int AF_UNIX = 1;
-    static final int SOCK_STREAM = 1;
-    static final int SOCK_DGRAM = 2;
-    static final int SOCK_CLOEXEC = 0x80000;
-    static final int SOL_SOCKET = 1;
-    static final int SO_PEERCRED = 17;
-    static final int SO_RCVTIMEO = 20;
-    static final int SO_SNDTIMEO = 21;
-    static final int MSG_NOSIGNAL = 0x4000;
-    static final int SHUT_RDWR = 2;
-    static final int EINTR = 4;
-    static final int EAGAIN = 11;
 
     static {
         Native.register(SocketCalls.class, "c");

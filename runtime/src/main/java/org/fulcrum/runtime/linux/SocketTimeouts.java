@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.Nr;
 
@@ -10,9 +12,9 @@ public final class SocketTimeouts {
     /** Direction in which a call waits for the socket in its first argument. */
     enum Direction {
         /** The call receives data or accepts a connection. */
-        IN(1, SocketCalls.SO_RCVTIMEO),
+        IN(1, SO_RCVTIMEO),
         /** The call sends data. */
-        OUT(4, SocketCalls.SO_SNDTIMEO),
+        OUT(4, SO_SNDTIMEO),
         /** The call neither receives nor sends. */
         NONE(0, 0);
 

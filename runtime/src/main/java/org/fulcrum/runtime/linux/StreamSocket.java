@@ -1,5 +1,26 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.PollEvents.POLLRDHUP;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_KEEPALIVE;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_USER_TIMEOUT;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_KEEPINTVL;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_KEEPIDLE;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_NODELAY;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEADDR;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_INET6;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_PEEK;
+import static org.fulcrum.runtime.abi.SocketFlags.SHUT_RDWR;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_MORE;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -21,27 +42,6 @@ import org.jspecify.annotations.Nullable;
  * data.
  */
 public final class StreamSocket implements AutoCloseable {
-    private static final int AF_UNIX = 1;
-    private static final int AF_INET = 2;
-    private static final int AF_INET6 = 10;
-    private static final int SOCK_STREAM_CLOEXEC = 1 | 0x80000;
-    private static final int SOL_SOCKET = 1;
-    private static final int SO_REUSEADDR = 2;
-    private static final int SO_RCVTIMEO = 20;
-    private static final int SO_SNDTIMEO = 21;
-    private static final int IPPROTO_TCP = 6;
-    private static final int TCP_NODELAY = 1;
-    private static final int TCP_KEEPIDLE = 4;
-    private static final int TCP_KEEPINTVL = 5;
-    private static final int TCP_USER_TIMEOUT = 18;
-    private static final int SO_KEEPALIVE = 9;
-    private static final int SOCK_CLOEXEC = 0x80000;
-    private static final int MSG_NOSIGNAL = 0x4000;
-    private static final int MSG_MORE = 0x8000;
-    private static final int MSG_PEEK = 2;
-    private static final int MSG_DONTWAIT = 0x40;
-    private static final int POLLRDHUP = 0x2000;
-    private static final int SHUT_RDWR = 2;
     private static final int BACKLOG = 128;
     private static final int TLS_HANDSHAKE_RECORD = 22;
 

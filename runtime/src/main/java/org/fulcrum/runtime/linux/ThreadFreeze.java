@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.Errno;
 
@@ -121,7 +122,7 @@ final class ThreadFreeze {
         if (status.isCloneStop()) {
             releaseChild((int) ptrace.eventMessage(tid));
         }
-        if (status.event() == 0 && status.signal() != Signals.SIGTRAP) {
+        if (status.event() == 0 && status.signal() != SIGTRAP) {
             stash.add(tid, ptrace.signalInfo(tid));
         }
         ptrace.resume(tid, 0);

@@ -1,5 +1,11 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_NAME;
+import static org.fulcrum.runtime.abi.SignalNumbers.SS_DISABLE;
+import static org.fulcrum.runtime.abi.SignalNumbers.SS_ONSTACK;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -27,9 +33,6 @@ final class ThreadRebuild {
      */
     private static final List<Integer> BARRIERS = List.of(1 << 2, 1 << 4, 1 << 6, 1 << 8);
 
-    private static final int SS_ONSTACK = 1;
-    private static final int SS_DISABLE = 2;
-    private static final int PR_SET_NAME = 15;
 
     private final TracedProcess process;
     private final ProcessImage image;
@@ -96,7 +99,7 @@ final class ThreadRebuild {
             int from = ProcessImage.SIGACTION_BYTES * (signal - 1);
             int to = from + ProcessImage.SIGACTION_BYTES;
             boolean same = Arrays.equals(now, from, to, image.signalActions(), from, to);
-            if (signal != Signals.SIGKILL && signal != Signals.SIGSTOP && signal != Signals.SIGTRAP && !same) {
+            if (signal != SIGKILL && signal != SIGSTOP && signal != SIGTRAP && !same) {
                 long at = table + from;
                 steps.add(Step.of("rt_sigaction", Nr.RT_SIGACTION, signal, at, 0, 8));
             }

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +16,7 @@ public final class ThreadSignals {
 
     /** Signals that mirror threads receive because of the calls that they make. They are ignored here. */
     private static final long MIRROR_SIGNALS =
-            Signals.bit(Signals.CANCEL) | Signals.bit(Signals.SIGPIPE) | Signals.bit(Signals.SIGXFSZ);
+            Signals.bit(Signals.CANCEL) | Signals.bit(SIGPIPE) | Signals.bit(SIGXFSZ);
 
     private final int pid;
     private final Map<Integer, Long> seen = new HashMap<>();

@@ -1,5 +1,12 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME_ALARM;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_REALTIME_ALARM;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_REALTIME;
+import static org.fulcrum.runtime.abi.Prctl.PR_TIMER_CREATE_RESTORE_IDS;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME;
+import static org.fulcrum.runtime.abi.ClockFlags.TIMER_ABSTIME;
+import static org.fulcrum.runtime.abi.ClockFlags.SIGEV_THREAD_ID;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -21,22 +28,15 @@ import org.fulcrum.runtime.platform.ThreadTimer;
  * to the tracer thread.
  */
 final class ThreadTimers {
-    private static final int PR_TIMER_CREATE_RESTORE_IDS = 77;
     private static final int RESTORE_IDS_ON = 1;
     private static final int RESTORE_IDS_GET = 2;
 
     /** Max timer number that can be reached by creating all timers with lower numbers. That takes about 0.1 s. */
     private static final int MAX_COUNTED_ID = 100_000;
 
-    private static final int CLOCK_REALTIME = 0;
-    private static final int CLOCK_BOOTTIME = 7;
-    private static final int CLOCK_REALTIME_ALARM = 8;
-    private static final int CLOCK_BOOTTIME_ALARM = 9;
     private static final int SIGEVENT_BYTES = 64;
-    private static final int SIGEV_THREAD_ID = 4;
     private static final int ITIMERSPEC_BYTES = 32;
     private static final int TIMESPEC_BYTES = 16;
-    private static final int TIMER_ABSTIME = 1;
     private static final long SECOND_NANOS = 1_000_000_000;
 
     private final TracedProcess process;

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -27,7 +28,6 @@ final class TracedCalls implements Notifications {
     /** Timeout for the answer to a call of a thread that is being single-stepped, in seconds. */
     private static final long STEP_TIMEOUT_SECONDS = 15;
 
-    private static final int O_CLOEXEC = 0x80000;
 
     private final Tracer tracer;
     private final Ptrace ptrace;

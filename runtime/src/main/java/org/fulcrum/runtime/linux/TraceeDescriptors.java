@@ -1,5 +1,10 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_CMSG_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_SEQPACKET_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.FileControl.F_DUPFD_CLOEXEC;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -14,11 +19,6 @@ import org.fulcrum.runtime.abi.Registers;
  * needed. Confined to the tracer thread.
  */
 public final class TraceeDescriptors {
-    private static final int AF_UNIX = 1;
-    private static final int SOCK_STREAM_CLOEXEC = 1 | 0x80000;
-    private static final int SOCK_SEQPACKET_CLOEXEC = 5 | 0x80000;
-    private static final int MSG_CMSG_CLOEXEC = 0x40000000;
-    static final int F_DUPFD_CLOEXEC = 1030;
 
     private final Injection injection;
     private final RemoteMemory memory;

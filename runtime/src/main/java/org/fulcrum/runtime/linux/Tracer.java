@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGUSR1;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -168,7 +169,7 @@ public final class Tracer implements AutoCloseable {
         tasks.add(task);
         Watch w = watch;
         if (w != null) {
-            Signals.send(w.wakePid(), Signals.SIGUSR1);
+            Signals.send(w.wakePid(), SIGUSR1);
         }
     }
 
@@ -217,7 +218,7 @@ public final class Tracer implements AutoCloseable {
     private void handle(Watch w, WaitStatus status) {
         if (status.tid() == w.wakePid()) {
             if (status.stopped()) {
-                int signal = status.event() == 0 && status.signal() != Signals.SIGUSR1 ? status.signal() : 0;
+                int signal = status.event() == 0 && status.signal() != SIGUSR1 ? status.signal() : 0;
                 ptrace.resume(status.tid(), signal);
             }
             return;

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIG_IGN;
+import static org.fulcrum.runtime.abi.SignalNumbers.SA_RESTORER;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Supplier;
@@ -16,9 +19,7 @@ import org.fulcrum.runtime.platform.ProcessImage;
  * action for SIGTRAP. Confined to the tracer thread.
  */
 final class TrapGuard {
-    private static final long SA_RESTORER = 0x0400_0000L;
-    private static final long SIG_IGN = 1;
-    private static final int OFFSET_IN_TABLE = ProcessImage.SIGACTION_BYTES * (Signals.SIGTRAP - 1);
+    private static final int OFFSET_IN_TABLE = ProcessImage.SIGACTION_BYTES * (SIGTRAP - 1);
 
     private final TracedProcess process;
     private final long scratch;
@@ -63,7 +64,7 @@ final class TrapGuard {
         long now = payload.reserve(ProcessImage.SIGACTION_BYTES);
         payload.write();
         process.callOrThrow(
-                process.leader(), "reading the action for SIGTRAP", Nr.RT_SIGACTION, Signals.SIGTRAP, 0, now, 8);
+                process.leader(), "reading the action for SIGTRAP", Nr.RT_SIGACTION, SIGTRAP, 0, now, 8);
         long handler = ByteBuffer.wrap(process.memory().read(process.pid(), now, 8))
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .getLong();
@@ -77,7 +78,7 @@ final class TrapGuard {
      * the action at each trap (kernel/signal.c, force_sig_info_to_task). This method then sets it again.
      */
     static <T> T keepIgnoredSignal(TracedProcess body, Supplier<T> work) {
-        if ((ProcFs.statusMask(body.pid(), "SigIgn") & Signals.bit(Signals.SIGTRAP)) == 0) {
+        if ((ProcFs.statusMask(body.pid(), "SigIgn") & Signals.bit(SIGTRAP)) == 0) {
             return work.get();
         }
         try {
@@ -94,13 +95,13 @@ final class TrapGuard {
     private void ignoreSignal() {
         long at = scratch + ParasiteLayout.SAVED_TRAP_ACTION;
         process.callOrThrow(
-                process.courier(), "reading the action for SIGTRAP", Nr.RT_SIGACTION, Signals.SIGTRAP, 0, at, 8);
+                process.courier(), "reading the action for SIGTRAP", Nr.RT_SIGACTION, SIGTRAP, 0, at, 8);
         byte[] handler = ByteBuffer.allocate(Long.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(SIG_IGN)
                 .array();
         process.memory().write(process.pid(), at, handler);
-        process.callOrThrow(process.courier(), "ignoring SIGTRAP", Nr.RT_SIGACTION, Signals.SIGTRAP, at, 0, 8);
+        process.callOrThrow(process.courier(), "ignoring SIGTRAP", Nr.RT_SIGACTION, SIGTRAP, at, 0, 8);
     }
 
     private byte[] savedAction() {
@@ -113,6 +114,6 @@ final class TrapGuard {
         long at = payload.add(action);
         payload.write();
         process.callOrThrow(
-                process.leader(), "setting the action for SIGTRAP", Nr.RT_SIGACTION, Signals.SIGTRAP, at, former, 8);
+                process.leader(), "setting the action for SIGTRAP", Nr.RT_SIGACTION, SIGTRAP, at, former, 8);
     }
 }

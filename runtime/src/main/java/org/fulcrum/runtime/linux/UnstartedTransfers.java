@@ -1,5 +1,10 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.PollEvents.POLLOUT;
+import static org.fulcrum.runtime.abi.FileControl.F_GETFL;
+import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.fulcrum.runtime.abi.Errno;
@@ -16,11 +21,6 @@ import org.fulcrum.runtime.platform.ThreadImage;
  */
 final class UnstartedTransfers {
     private static final int POLLFD_BYTES = 8;
-    private static final short POLLIN = 1;
-    private static final short POLLOUT = 4;
-    private static final int F_GETFL = 3;
-    private static final long O_NONBLOCK = 0x800;
-    private static final long MSG_DONTWAIT = 0x40;
 
     private final TracedProcess process;
 
@@ -38,7 +38,7 @@ final class UnstartedTransfers {
 
     private ThreadImage markBegun(ThreadImage t) {
         Registers r = t.registers();
-        short events = events(r);
+        int events = events(r);
         if (!t.inCall() || r.rax() != -Errno.ERESTARTNOINTR || events == 0 || !wouldWait((int) r.argument(0), events)) {
             return t;
         }
@@ -51,7 +51,7 @@ final class UnstartedTransfers {
      * Returns the events of poll(2) that a read or write waits for. The first argument of the call is the descriptor.
      * Returns 0 for a read or write that never waits, and for all other calls.
      */
-    static short events(Registers r) {
+    static int events(Registers r) {
         return switch ((int) r.origRax()) {
             case Nr.READ, Nr.READV, Nr.ACCEPT, Nr.ACCEPT4 -> POLLIN;
             case Nr.WRITE, Nr.WRITEV -> POLLOUT;
@@ -63,16 +63,16 @@ final class UnstartedTransfers {
         };
     }
 
-    private static short unlessNonBlocking(long flags, short events) {
+    private static int unlessNonBlocking(long flags, int events) {
         return (flags & MSG_DONTWAIT) == 0 ? events : 0;
     }
 
-    private boolean wouldWait(int fd, short events) {
+    private boolean wouldWait(int fd, int events) {
         Injection.Payload payload = process.injection().new Payload();
         long at = payload.add(ByteBuffer.allocate(POLLFD_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putInt(fd)
-                .putShort(events)
+                .putShort((short) events)
                 .array());
         payload.write();
         long flags = process.call(process.leader(), Nr.FCNTL, fd, F_GETFL);

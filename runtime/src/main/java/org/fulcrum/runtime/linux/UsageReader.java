@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Rlimit.RUSAGE_SELF;
+import static org.fulcrum.runtime.abi.Rlimit.RUSAGE_THREAD;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -20,8 +22,6 @@ import org.fulcrum.runtime.platform.ResourceUsage;
 public final class UsageReader {
     private static final int CLOCK_SHIFT = 3;
     private static final int CLOCK_THREAD = 3;
-    private static final int RUSAGE_SELF = 0;
-    private static final int RUSAGE_THREAD = 1;
     private static final int TIMESPEC_BYTES = 16;
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long TICK_MICROS = 1_000_000 / ProcFs.TICKS_PER_SECOND;

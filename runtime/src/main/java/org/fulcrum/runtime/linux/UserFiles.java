@@ -1,5 +1,11 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.OpenFlags.AT_EACCESS_EMPTY_PATH;
+import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
+import static org.fulcrum.runtime.abi.OpenFlags.RESOLVE_NO_MAGICLINKS;
+import static org.fulcrum.runtime.abi.OpenFlags.O_PATH_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import java.nio.charset.StandardCharsets;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -13,17 +19,10 @@ import org.fulcrum.runtime.platform.FileIdentity;
  * @param user user whose rights apply
  */
 public record UserFiles(FileHashes hashes, HostUser user) {
-    private static final int AT_CWD = -100;
-    private static final int O_PATH_CLOEXEC = 0x20_0000 | 0x8_0000;
-    private static final int O_NONBLOCK_CLOEXEC = 0x800 | 0x8_0000;
     private static final int OPEN_HOW_BYTES = 24;
     private static final int OPEN_HOW_RESOLVE = 16;
 
-    /** Forbids links such as /proc/PID/root, which the kernel would follow with the runtime's capabilities. */
-    private static final int RESOLVE_NO_MAGICLINKS = 2;
 
-    private static final int R_OK = 4;
-    private static final int AT_EACCESS_EMPTY_PATH = 0x200 | 0x1000;
 
     /** Compares a file of another node with the local file of the same path. Does not open the file. */
     public FileIdentity.Match compare(FileIdentity other) {
@@ -53,7 +52,7 @@ public record UserFiles(FileHashes hashes, HostUser user) {
             NativeMemory path = NativeMemory.ofString(link(found));
             return hashes.compare(other, link(found)) == FileIdentity.Match.SAME
                     ? (int) user.withFileRights(
-                            () -> Kernel.call(Nr.OPENAT, AT_CWD, path.address(), O_NONBLOCK_CLOEXEC))
+                            () -> Kernel.call(Nr.OPENAT, AT_FDCWD, path.address(), O_NONBLOCK_CLOEXEC))
                     : -Errno.EACCES;
         } finally {
             Descriptors.close(found);
@@ -75,7 +74,7 @@ public record UserFiles(FileHashes hashes, HostUser user) {
         memory.putLong(OPEN_HOW_RESOLVE, RESOLVE_NO_MAGICLINKS);
         memory.put(OPEN_HOW_BYTES, path, 0, path.length);
         return (int) user.withFileRights(() -> {
-            long fd = Kernel.call(Nr.OPENAT2, AT_CWD, memory.at(OPEN_HOW_BYTES), memory.address(), OPEN_HOW_BYTES);
+            long fd = Kernel.call(Nr.OPENAT2, AT_FDCWD, memory.at(OPEN_HOW_BYTES), memory.address(), OPEN_HOW_BYTES);
             long emptyPath = memory.at(OPEN_HOW_BYTES + path.length - 1L);
             if (fd >= 0 && Kernel.call(Nr.FACCESSAT2, fd, emptyPath, R_OK, AT_EACCESS_EMPTY_PATH) != 0) {
                 Kernel.call(Nr.CLOSE, fd);

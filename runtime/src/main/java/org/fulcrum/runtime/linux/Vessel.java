@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -125,7 +126,7 @@ public final class Vessel implements AutoCloseable {
 
     /** Kills all processes in the vessel. */
     void kill() {
-        Signals.send(init, Signals.SIGKILL);
+        Signals.send(init, SIGKILL);
     }
 
     /** Kills all processes in the vessel and waits up to 5 s for their end. Their tracer must have detached before. */

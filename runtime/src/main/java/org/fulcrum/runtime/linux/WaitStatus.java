@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
 /**
  * Status that wait4(2) has returned for one traced thread.
  *
@@ -47,7 +48,7 @@ public record WaitStatus(int tid, int raw) {
 
     /** Returns whether the thread has stopped at the entry or exit of a system call. Needs PTRACE_O_TRACESYSGOOD. */
     public boolean syscallStop() {
-        return event() == 0 && signal() == (Signals.SIGTRAP | SYSCALL_MARK);
+        return event() == 0 && signal() == (SIGTRAP | SYSCALL_MARK);
     }
 
     /** Returns the PTRACE_EVENT_* code of the stop. 0 if a signal is about to be delivered. */

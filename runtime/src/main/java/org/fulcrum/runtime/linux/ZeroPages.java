@@ -1,5 +1,10 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_NOHUGEPAGE;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_HUGEPAGE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.Vma;
 
@@ -13,10 +18,7 @@ import org.fulcrum.runtime.platform.Vma;
 final class ZeroPages implements AutoCloseable {
     private static final long FRAME_MASK = (1L << 55) - 1;
     private static final long EXCLUSIVE = 1L << 56;
-    private static final long REGION_BYTES = 3 * HugePages.BYTES;
-    private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
-    private static final int MADV_HUGEPAGE = 14;
-    private static final int MADV_NOHUGEPAGE = 15;
+    private static final long REGION_BYTES = 3 * HUGE_PAGE_BYTES;
 
     private final long region;
     private final long smallFrame;
@@ -28,15 +30,15 @@ final class ZeroPages implements AutoCloseable {
         try {
             region = Kernel.check(
                     Kernel.call(Nr.MMAP, 0, REGION_BYTES, Vma.READ, MAP_PRIVATE_ANONYMOUS, -1, 0), "mapping zeros");
-            long huge = region + HugePages.BYTES - 1 & -HugePages.BYTES;
-            long small = huge + HugePages.BYTES;
-            Kernel.call(Nr.MADVISE, huge, HugePages.BYTES, MADV_HUGEPAGE);
-            Kernel.call(Nr.MADVISE, small, PagemapFile.PAGE_BYTES, MADV_NOHUGEPAGE);
+            long huge = region + HUGE_PAGE_BYTES - 1 & -HUGE_PAGE_BYTES;
+            long small = huge + HUGE_PAGE_BYTES;
+            Kernel.call(Nr.MADVISE, huge, HUGE_PAGE_BYTES, MADV_HUGEPAGE);
+            Kernel.call(Nr.MADVISE, small, PAGE_BYTES, MADV_NOHUGEPAGE);
             smallFrame = frameAt(pagemap, small);
             firstHugeFrame = frameAt(pagemap, huge);
             boolean isHuge =
-                    frameAt(pagemap, huge + PagemapFile.PAGE_BYTES) == firstHugeFrame + 1 && isZeroPage(pagemap, huge);
-            hugeFrames = isHuge ? HugePages.BYTES / PagemapFile.PAGE_BYTES : 0;
+                    frameAt(pagemap, huge + PAGE_BYTES) == firstHugeFrame + 1 && isZeroPage(pagemap, huge);
+            hugeFrames = isHuge ? HUGE_PAGE_BYTES / PAGE_BYTES : 0;
         } finally {
             Descriptors.close(pagemap);
         }
@@ -56,7 +58,7 @@ final class ZeroPages implements AutoCloseable {
     private static long wordAt(int pagemap, long address) {
         NativeMemory word = new NativeMemory(Long.BYTES);
         word.copyFrom(0, address, Long.BYTES);
-        long offset = address / PagemapFile.PAGE_BYTES * Long.BYTES;
+        long offset = address / PAGE_BYTES * Long.BYTES;
         Kernel.check(
                 Kernel.call(Nr.PREAD64, pagemap, word.address(), Long.BYTES, offset), "reading /proc/self/pagemap");
         return word.getLong(0);

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.mailbox;
 
+import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAKE;
+import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAIT;
 import java.lang.foreign.MemorySegment;
 import org.fulcrum.postal.mailbox.Sleeper;
 import org.fulcrum.postal.mailbox.Waker;
@@ -12,8 +14,6 @@ final class Futex implements Waker, Sleeper {
     /** The only instance, because the class has no state. */
     static final Futex SHARED = new Futex();
 
-    private static final int FUTEX_WAIT = 0;
-    private static final int FUTEX_WAKE = 1;
     private static final long NANOS = 1_000_000_000L;
     private static final int TIMESPEC_BYTES = 16;
 

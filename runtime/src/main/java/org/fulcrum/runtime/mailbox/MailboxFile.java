@@ -1,5 +1,11 @@
 package org.fulcrum.runtime.mailbox;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -15,12 +21,6 @@ import org.fulcrum.runtime.linux.NativeMemory;
  * @param gid group id of the owner
  */
 public record MailboxFile(Path path, boolean own, int uid, int gid) {
-    private static final int AT_FDCWD = -100;
-    private static final int O_RDWR = 2;
-    private static final int O_CREAT = 0x40;
-    private static final int O_EXCL = 0x80;
-    private static final int O_CLOEXEC = 0x80000;
-    private static final int O_NOFOLLOW = 0x20000;
     private static final int OWNER_ONLY_MODE = 0600;
 
     /**

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.mailbox;
 
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR_CLOEXEC_NOFOLLOW;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,8 +13,6 @@ import org.fulcrum.runtime.linux.NativeMemory;
 
 /** Creates and empties sparse files. These consist mostly of holes, which use no storage. */
 final class SparseFile {
-    private static final int AT_FDCWD = -100;
-    private static final int O_RDWR_CLOEXEC_NOFOLLOW = 2 | 0x80000 | 0x20000;
     private static final int PUNCH_HOLE_KEEP_SIZE = 2 | 1;
 
     private SparseFile() {}

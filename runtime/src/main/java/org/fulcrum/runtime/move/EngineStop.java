@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.move;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCONT;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +79,7 @@ final class EngineStop {
             return bringHome.apply(process.pid());
         }
         continuedProcesses.incrementAndGet();
-        Signals.send(process.pid(), Signals.SIGCONT);
+        Signals.send(process.pid(), SIGCONT);
         return bringHome
                 .apply(process.pid())
                 .whenComplete((result, failed) -> Thread.startVirtualThread(() -> stopAgain(process)));
@@ -101,7 +103,7 @@ final class EngineStop {
         if (!process.exists() || ProcFs.state(process.pid()).equals(Optional.of('T'))) {
             return true;
         }
-        Signals.send(process.pid(), Signals.SIGSTOP);
+        Signals.send(process.pid(), SIGSTOP);
         return false;
     }
 

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.move;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,8 +55,8 @@ public final class FaultPoints {
 
     private void carryOut(String action) throws IOException {
         switch (action) {
-            case "kill" -> Signals.raise(Signals.SIGKILL);
-            case "stop" -> Signals.raise(Signals.SIGSTOP);
+            case "kill" -> Signals.raise(SIGKILL);
+            case "stop" -> Signals.raise(SIGSTOP);
             case "error" -> throw new OutOfMemoryError("ordered at a fault point");
             case "exception" -> throw new IllegalStateException("ordered at a fault point");
             case "hold" -> {

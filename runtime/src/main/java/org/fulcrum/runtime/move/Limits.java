@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.move;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,7 +35,6 @@ final class Limits {
     /** Descriptors of the runtime for one program, besides one per thread. */
     private static final int DESCRIPTORS_PER_PROGRAM = 32;
 
-    private static final int PAGE_BYTES = 4096;
 
     private Limits() {}
 

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.move;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -157,7 +158,7 @@ final class ManagedProcess {
 
     /** Returns whether the process exists and has not been killed. A killed process takes a moment to end. */
     boolean survives() {
-        return (ProcFs.pendingSignalMask(pid()) & Signals.bit(Signals.SIGKILL)) == 0 && exists();
+        return (ProcFs.pendingSignalMask(pid()) & Signals.bit(SIGKILL)) == 0 && exists();
     }
 
     /**

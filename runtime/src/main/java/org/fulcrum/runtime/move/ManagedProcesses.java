@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.move;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
@@ -262,7 +263,7 @@ final class ManagedProcesses implements AutoCloseable {
         ManagedProcess.Away away = process.away();
         process.setAway(null);
         lostSince.put(process.pid(), System.nanoTime());
-        Signals.send(process.pid(), Signals.SIGKILL);
+        Signals.send(process.pid(), SIGKILL);
         mailboxes.removeMailboxes(process.key(), process.uid());
         if (away != null) {
             away.link().release();

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.wire;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,7 +20,6 @@ import org.fulcrum.runtime.platform.Vma;
  * lacks their file.
  */
 public final class MissingFiles {
-    private static final long PAGE_BYTES = 4096;
 
     private MissingFiles() {}
 

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGUSR1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,7 +54,7 @@ class CancelledMoveTest {
         HomeProcessTest.InMemoryCrashRecord record = new HomeProcessTest.InMemoryCrashRecord();
         HomeProcess frozen = HomeProcess.freeze(pid);
         ProcessImage image = frozen.capture(record);
-        Signals.send(pid, Signals.SIGUSR1);
+        Signals.send(pid, SIGUSR1);
         frozen.thaw(image, record);
         shell.outputWriter().close();
         assertEquals(expected, shell.inputReader().readLine());

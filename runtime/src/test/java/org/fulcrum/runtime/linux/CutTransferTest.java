@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -91,7 +92,7 @@ class CutTransferTest {
     void ignoredSignalDuringFreezeDoesNotEndWrite() throws Exception {
         Writer writer = Writer.start("");
         HomeProcess frozen = HomeProcess.freeze(writer.pid());
-        Signals.send(writer.pid(), Signals.SIGCHLD);
+        Signals.send(writer.pid(), SIGCHLD);
         frozen.thaw(frozen.capture(record), record);
         assertEquals(BYTES, writer.finish());
     }

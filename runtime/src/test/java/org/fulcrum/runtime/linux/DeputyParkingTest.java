@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,11 +44,11 @@ class DeputyParkingTest {
         }
 
         void kill() {
-            Signals.send(pid, Signals.SIGKILL);
+            Signals.send(pid, SIGKILL);
         }
 
         void assertKilled() throws InterruptedException {
-            assertEquals(128 + Signals.SIGKILL, shell.waitFor());
+            assertEquals(128 + SIGKILL, shell.waitFor());
         }
     }
 
@@ -213,9 +214,9 @@ class DeputyParkingTest {
         sendAndAwaitLogged(last, SIGHUP);
         assertEquals(List.of("4: 14", "5: 1"), describe(last.mirrors().signalLog()));
         HomeProcess returning = HomeProcess.unpark(last, image);
-        Signals.send(pid, Signals.SIGKILL);
+        Signals.send(pid, SIGKILL);
         returning.close();
-        assertEquals(128 + Signals.SIGKILL, shell.waitFor());
+        assertEquals(128 + SIGKILL, shell.waitFor());
     }
 
     @Test
@@ -233,8 +234,8 @@ class DeputyParkingTest {
                 taken > 0 && taken + MAX_UNCONFIRMED_SIGNALS < ParasiteLayout.SIGNAL_LOG_RECORDS,
                 () -> "signals taken: " + taken);
         deputy.close();
-        Signals.send(pid, Signals.SIGKILL);
-        assertEquals(128 + Signals.SIGKILL, shell.waitFor());
+        Signals.send(pid, SIGKILL);
+        assertEquals(128 + SIGKILL, shell.waitFor());
     }
 
     /** Sends a signal. Waits until the listener has logged it, so that signals keep their order. */

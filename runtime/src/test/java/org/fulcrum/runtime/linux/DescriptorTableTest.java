@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -30,14 +31,14 @@ class DescriptorTableTest {
             }
             assertEquals(Map.of(), DescriptorTable.read(PID).special());
             NativeMemory mask = new NativeMemory(Long.BYTES);
-            mask.putLong(0, Signals.bit(Signals.SIGPIPE));
+            mask.putLong(0, Signals.bit(SIGPIPE));
             int fd =
                     (int) Kernel.check(Kernel.call(Nr.SIGNALFD4, -1, mask.address(), Long.BYTES, CLOEXEC), "signalfd4");
             open.add(fd);
             DescriptorTable table = DescriptorTable.read(PID);
             assertEquals(Map.of(fd, Kind.SIGNALFD), table.special());
-            assertEquals(Map.of(fd, Signals.bit(Signals.SIGPIPE)), table.signalMasks());
-            assertEquals(Signals.bit(Signals.SIGPIPE), table.signalfdMask());
+            assertEquals(Map.of(fd, Signals.bit(SIGPIPE)), table.signalMasks());
+            assertEquals(Signals.bit(SIGPIPE), table.signalfdMask());
             assertEquals(table, DescriptorTable.readInBackground(PID).join());
         } finally {
             open.forEach(Descriptors::close);

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCONT;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -273,9 +276,9 @@ class HomeProcessTest {
         int pid = Integer.parseInt(output.readLine());
         int[] waits = {Nr.FUTEX, Nr.CLOCK_NANOSLEEP, Nr.POLL};
         Await.until("all threads rest", () -> countSleepingThreads(pid, waits) == RESTING_THREADS);
-        Signals.send(pid, Signals.SIGSTOP);
+        Signals.send(pid, SIGSTOP);
         awaitState(pid, 'T');
-        Signals.send(pid, Signals.SIGCONT);
+        Signals.send(pid, SIGCONT);
         Thread.sleep(MOVE_INTERVAL_MILLIS);
         InMemoryCrashRecord record = new InMemoryCrashRecord();
         HomeProcess frozen = HomeProcess.freeze(pid);
@@ -315,8 +318,8 @@ class HomeProcessTest {
         assertTrue(
                 remainingMillis <= maxMillis && remainingMillis > POLL_TIMEOUT_MILLIS / 2,
                 () -> "remaining timeout: " + remainingMillis + " ms, expected at most " + maxMillis);
-        Signals.send(pid, Signals.SIGKILL);
-        assertEquals(128 + Signals.SIGKILL, shell.waitFor());
+        Signals.send(pid, SIGKILL);
+        assertEquals(128 + SIGKILL, shell.waitFor());
     }
 
     /** Returns how long the first thread of a process has been waiting, according to the scheduler. */
@@ -448,7 +451,7 @@ class HomeProcessTest {
             }
             assertTrue(ProcFs.state(pid).isPresent(), "the process has ended");
         } finally {
-            Signals.send(pid, Signals.SIGKILL);
+            Signals.send(pid, SIGKILL);
             shell.waitFor();
         }
     }

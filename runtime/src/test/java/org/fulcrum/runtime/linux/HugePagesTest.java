@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which blocks of 2 MiB get a small page before the pages of a move arrive. */
 class HugePagesTest {
-    private static final long BLOCK = HugePages.BYTES;
+    private static final long BLOCK = HUGE_PAGE_BYTES;
     private static final long PAGE = 4096;
 
     @Test

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,7 +46,7 @@ class ResourceLimitsTest {
             assertEquals(List.of(151L, 200L), ResourceLimits.all(pid).subList(0, 2));
             ResourceLimits.enforceProcessorTime(pid, TimeUnit.SECONDS.toNanos(200));
             assertTrue(shell.waitFor(1, TimeUnit.MINUTES));
-            assertEquals(128 + Signals.SIGKILL, shell.exitValue());
+            assertEquals(128 + SIGKILL, shell.exitValue());
         } finally {
             shell.destroyForcibly();
         }

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux.measure;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,6 @@ import org.fulcrum.runtime.platform.ProcessReading;
 public final class ProcProcessProbe implements ProcessProbe {
     private static final double TICKS_PER_SECOND = 100;
     private static final long MILLIS_PER_TICK = 10;
-    private static final long PAGE_BYTES = 4096;
 
     private final Path proc;
     private final boolean kernelReportsWaits;

@@ -1,0 +1,60 @@
+package org.fulcrum.runtime.abi;
+
+/** Kinds, options and flags of sockets (socket(7), tcp(7), unix(7), send(2), recv(2)). */
+public final class SocketFlags {
+    public static final int SIOCGIFCONF = 0x8912;
+
+    public static final int AF_UNIX = 1;
+    public static final int AF_INET = 2;
+    public static final int AF_INET6 = 10;
+
+    public static final int IPPROTO_TCP = 6;
+
+    public static final int MSG_OOB = 1;
+    public static final int MSG_PEEK = 2;
+    public static final int MSG_TRUNC = 0x20;
+    public static final int MSG_DONTWAIT = 0x40;
+    public static final int MSG_WAITALL = 0x100;
+    public static final int MSG_ERRQUEUE = 0x2000;
+    public static final int MSG_NOSIGNAL = 0x4000;
+    public static final int MSG_MORE = 0x8000;
+    public static final int MSG_WAITFORONE = 0x10000;
+    public static final int MSG_ZEROCOPY = 0x400_0000;
+    public static final int MSG_CMSG_CLOEXEC = 0x40000000;
+
+    public static final int SCM_RIGHTS = 1;
+
+    public static final int SHUT_WR = 1;
+    public static final int SHUT_RDWR = 2;
+
+    public static final int SO_REUSEADDR = 2;
+    public static final int SO_TYPE = 3;
+    public static final int SO_ERROR = 4;
+    public static final int SO_SNDBUF = 7;
+    public static final int SO_KEEPALIVE = 9;
+    public static final int SO_PEERCRED = 17;
+    public static final int SO_RCVLOWAT = 18;
+    public static final int SO_RCVTIMEO = 20;
+    public static final int SO_SNDTIMEO = 21;
+    public static final int SO_ATTACH_FILTER = 26;
+    public static final int SO_PROTOCOL = 38;
+    public static final int SO_DOMAIN = 39;
+    public static final int SO_ATTACH_REUSEPORT_CBPF = 51;
+
+    public static final int SOCK_STREAM = 1;
+    public static final int SOCK_DGRAM = 2;
+    public static final int SOCK_SEQPACKET = 5;
+    public static final int SOCK_CLOEXEC = 0x80000;
+    public static final int SOCK_STREAM_CLOEXEC = 1 | 0x80000;
+    public static final int SOCK_SEQPACKET_CLOEXEC = 5 | 0x80000;
+
+    public static final int SOL_SOCKET = 1;
+
+    public static final int TCP_NODELAY = 1;
+    public static final int TCP_KEEPIDLE = 4;
+    public static final int TCP_KEEPINTVL = 5;
+    public static final int TCP_USER_TIMEOUT = 18;
+    public static final int TCP_ZEROCOPY_RECEIVE = 35;
+
+    private SocketFlags() {}
+}
