@@ -313,7 +313,7 @@ __attribute__((naked, used, section(".entry.6trap"))) void trap_entry(void)
  * whole call, and its own registers back.
  *
  * The runtime copies this code into the program's own memory, and the copy moves together with the program. rsp points
- * to the frame that linux/CallFrames.java describes. rbx has the number of bytes or messages that are already done.
+ * to the frame that linux/state/CallFrames.java describes. rbx has the number of bytes or messages that are already done.
  */
 __attribute__((naked, used, section(".entry.7finish"))) void finish_entry(void)
 {

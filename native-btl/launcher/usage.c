@@ -1,10 +1,10 @@
 /*
  * Code that adds the resources used on other nodes to the figures of a program that has moved. The kernel has not
  * counted them, and offers no way to add them. So the runtime copies this code into the program, and makes the C
- * library call it (linux/UsageHooks.java). The same code keeps CLOCK_MONOTONIC_RAW from jumping between machines.
+ * library call it (linux/state/UsageHooks.java). The same code keeps CLOCK_MONOTONIC_RAW from jumping between machines.
  *
  * The code stays in the program and moves with it. It uses no libc and is position independent. The offsets of its
- * entries and of its table are fixed (usage.lds, linux/UsageTable.java).
+ * entries and of its table are fixed (usage.lds, linux/state/UsageTable.java).
  */
 #include "syscall.h"
 

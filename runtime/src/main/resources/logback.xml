@@ -15,10 +15,10 @@
         <appender-ref ref="short"/>
     </logger>
     <!-- These classes extend protocols of JGroups, which log with the name of the subclass. -->
-    <logger name="org.fulcrum.runtime.cluster.SiteRelay" level="WARN" additivity="false">
+    <logger name="org.fulcrum.runtime.cluster.group.SiteRelay" level="WARN" additivity="false">
         <appender-ref ref="short"/>
     </logger>
-    <logger name="org.fulcrum.runtime.cluster.GroupMerge" level="WARN" additivity="false">
+    <logger name="org.fulcrum.runtime.cluster.group.GroupMerge" level="WARN" additivity="false">
         <appender-ref ref="short"/>
     </logger>
     <logger name="oshi" level="ERROR"/>

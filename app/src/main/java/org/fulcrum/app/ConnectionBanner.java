@@ -1,7 +1,7 @@
 package org.fulcrum.app;
 
 import javafx.scene.control.Label;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.data.Formats;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

@@ -41,7 +41,7 @@ public final class Main {
     /**
      * Suppresses the warning that JavaFX was loaded from the class path. For the console, the class path is intended.
      */
-    static void quietToolkit() {
+    public static void quietToolkit() {
         TOOLKIT_LOG.setLevel(Level.SEVERE);
     }
 }

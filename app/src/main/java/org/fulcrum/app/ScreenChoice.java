@@ -14,7 +14,7 @@ import javafx.scene.layout.BorderPane;
 import org.controlsfx.control.SegmentedButton;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Screen;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 import org.kordamp.ikonli.javafx.FontIcon;
 

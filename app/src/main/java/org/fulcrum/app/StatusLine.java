@@ -7,8 +7,8 @@ import javafx.scene.layout.HBox;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.kit.AgeLabel;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /**
  * Status line at the bottom of the window. Shows the number of nodes and programs, the connection, and the age of the

@@ -1,5 +1,6 @@
 package org.fulcrum.app;
 
+import org.fulcrum.app.gallery.Gallery;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.NodeRuntime;
-import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 
 /** The memory and the processor time that the runtime of a lab node uses. */
 final class RuntimeUsage {

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 
 /**
  * The Fulcrum runtime of a lab node. The runtime can be killed and restarted while the node's programs continue to run.

@@ -21,7 +21,7 @@ import org.fulcrum.lab.ProgramRun.Start;
  */
 public final class Programs {
     /** Directory with the input files on a node. Each run has its own subdirectory. */
-    static final String DIRECTORY = "/tmp/programs";
+    public static final String DIRECTORY = "/tmp/programs";
 
     /** Scripts, data, and files that several programs share. */
     private static final List<String> SOURCES = List.of(

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * nothing must be built first. It runs as a single source file, so it uses only the JDK.
  *
  * <p>A package is near if it was changed, or if it uses a changed package directly. All unit tests of near packages are
- * selected. A lab test class is selected if one of its tags names a changed package, without {@code org.fulcrum}. A
+ * selected. A lab test class is selected if one of its tags names a changed package or a package around it, without {@code org.fulcrum}. A
  * test class is also selected if it was changed, or if it mentions another changed file that is not product code.
  */
 public final class NearTests {
@@ -118,13 +118,17 @@ public final class NearTests {
         for (Source test : sources(repository, "test")) {
             boolean inLab = test.tags().contains("lab");
             boolean chosen =
-                    inLab ? test.tags().stream().anyMatch(changed::contains) : near.contains(test.packageName());
+                    inLab ? namesAny(test.tags(), changed) : near.contains(test.packageName());
             if (test.name().endsWith("Test") && (chosen || test.mentions(others))) {
                 modules.add(test.module());
                 classes.add(ROOT + test.packageName() + "." + test.name());
             }
         }
         return new Selection(modules, classes);
+    }
+
+    private static boolean namesAny(Set<String> tags, Set<String> packages) {
+        return tags.stream().anyMatch(tag -> packages.stream().anyMatch(name -> (name + ".").startsWith(tag + ".")));
     }
 
     private static Set<String> packages(Collection<String> files) {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.fulcrum.runtime.move.FaultPoint;
+import org.fulcrum.runtime.move.steps.FaultPoint;
 
 /** A move of a program whose home is n1. The move waits at a fault point until the test finishes it. */
 public final class HeldMove {
@@ -33,7 +33,7 @@ public final class HeldMove {
     }
 
     /** Lets the move continue, and checks that it succeeds. */
-    void finish() throws IOException {
+    public void finish() throws IOException {
         JsonObject answer = resume();
         assertEquals("moved", answer.get("outcome").getAsString(), answer::toString);
     }

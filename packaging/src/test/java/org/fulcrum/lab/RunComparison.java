@@ -9,7 +9,7 @@ import java.util.List;
 import org.fulcrum.testing.TestRun;
 
 /** Compares a run of one of the {@link Programs} on n1 with a run that is moved at random moments. */
-final class RunComparison {
+public final class RunComparison {
     private static final int MOVES = TestRun.quickOrFull(3, 20);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long TAR_BYTES = TestRun.quickOrFull(21_000_000, 40_000_000);
@@ -19,13 +19,13 @@ final class RunComparison {
     private final Lab lab;
 
     /** Installs the programs in a lab of three nodes. */
-    RunComparison(Lab lab) throws IOException {
+    public RunComparison(Lab lab) throws IOException {
         this.lab = lab;
         Programs.installInputs(LabNode.of(lab, "n1"), TAR_BYTES, WORD_BYTES);
     }
 
     /** Runs the program with this name twice. Fails if a move fails, or if the results differ. */
-    void compareRuns(String name) {
+    public void compareRuns(String name) {
         LabNode home = LabNode.of(lab, "n1");
         String script = Programs.byName(name).script();
         ProgramRun.Start start = Programs.byName(name).start();

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * {@code blockers(node)} returns the texts of a refusal, and {@code homecoming_cause()} why the script came home. The
  * script also has {@code libc} and common modules.
  */
-final class SelfMovingScript {
+public final class SelfMovingScript {
     private static final String MOVE = "move ";
     private static final String END = "end of the script";
 
@@ -44,12 +44,12 @@ final class SelfMovingScript {
     private SelfMovingScript() {}
 
     /** Runs a script. Fails if one of its moves fails, or if it does not reach its end. */
-    static void run(Lab lab, String script) throws IOException, InterruptedException {
+    public static void run(Lab lab, String script) throws IOException, InterruptedException {
         run(lab, List.of(), script);
     }
 
     /** Runs a script below a command such as unshare(1). In a PID namespace, OWN_PID must be its pid on the node. */
-    static void run(Lab lab, List<String> wrapper, String script) throws IOException, InterruptedException {
+    public static void run(Lab lab, List<String> wrapper, String script) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("fulcrum", "run", "--no-auto", "--"));
         command.addAll(wrapper);
         command.addAll(List.of("/usr/bin/python3", "-c", PRELUDE + script + "print('" + END + "')"));

@@ -1,5 +1,6 @@
 package org.fulcrum.lab;
 
+import org.fulcrum.lab.mpi.MpiLab;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;

@@ -1,5 +1,6 @@
 package org.fulcrum.lab;
 
+import org.fulcrum.lab.mpi.MpiLab;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

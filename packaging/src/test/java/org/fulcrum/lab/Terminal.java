@@ -10,7 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** An interactive shell in a pseudoterminal on a node of a lab. */
-final class Terminal implements AutoCloseable {
+public final class Terminal implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 30;
     private static final char CLOSED = '\0';
 
@@ -18,7 +18,7 @@ final class Terminal implements AutoCloseable {
     private final OutputStream keys;
     private final BlockingQueue<Character> screen = new LinkedBlockingQueue<>();
 
-    Terminal(Lab lab, String node) throws IOException {
+    public Terminal(Lab lab, String node) throws IOException {
         // Tests that run in the background ignore SIGINT. Programs that they start would inherit this and ignore
         // Ctrl-C.
         process = lab.startCommand(
@@ -49,13 +49,13 @@ final class Terminal implements AutoCloseable {
         screen.add(CLOSED);
     }
 
-    void type(String text) throws IOException {
+    public void type(String text) throws IOException {
         keys.write(text.getBytes(StandardCharsets.UTF_8));
         keys.flush();
     }
 
     /** Waits until a text appears on the screen. Returns the rest of its line. */
-    String awaitText(String text) {
+    public String awaitText(String text) {
         StringBuilder seen = new StringBuilder();
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (seen.indexOf(text) < 0) {

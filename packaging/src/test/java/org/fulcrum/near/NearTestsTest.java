@@ -68,6 +68,13 @@ class NearTestsTest {
     }
 
     @Test
+    void tagIncludesThePackagesBelowIt() throws IOException {
+        assertEquals(
+                Set.of("org.fulcrum.lab.LowOnNodesTest"), selectedTests("a/src/main/java/org/fulcrum/low/part/Part.java"));
+        assertEquals(Set.of(), selectedTests("a/src/main/java/org/fulcrum/lower/Lower.java"));
+    }
+
+    @Test
     void changedTestSelectsOnlyItself() throws IOException {
         assertEquals(Set.of("org.fulcrum.low.LowTest"), selectedTests("a/src/test/java/org/fulcrum/low/LowTest.java"));
         assertEquals(

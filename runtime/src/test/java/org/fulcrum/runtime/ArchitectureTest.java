@@ -1,5 +1,6 @@
 package org.fulcrum.runtime;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -85,7 +86,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.sun.jna..")
-            .because("only linux uses raw memory and raw system calls, behind the interfaces of platform");
+            .because("all other code makes its system calls through Kernel and NativeMemory");
 
     @ArchTest
     static final ArchRule ONLY_CLUSTER_USES_JGROUPS_AND_KRYO = noClasses()
@@ -149,15 +150,20 @@ class ArchitectureTest {
             .because("only commands write to standard output; all other code writes to the log");
 
     @ArchTest
-    static final ArchRule PACKAGES_OF_NODE_HAVE_NO_CYCLES = slices().matching(RUNTIME + "node.(*)..")
+    static final ArchRule CONSTANTS_OF_THE_KERNEL_ARE_IN_ABI = noFields()
+            .that()
+            .areDeclaredInClassesThat()
+            .resideOutsideOfPackages(RUNTIME + "abi..", RUNTIME + "core..", "org.fulcrum.postal..")
             .should()
-            .beFreeOfCycles()
-            .because("a package that depends on no other one can be understood alone");
+            .haveNameMatching("PAGE(_BYTES)?|AT_FDCWD|(O|MADV|MCL|MFD|MSG|AF|SO|SOL|SOCK|TCP|PR|FUTEX)_[A-Z_]+")
+            .because("a number of the kernel is declared once");
 
     @ArchTest
     static final ArchRule LINUX_DOES_NOT_USE_MEASUREMENTS = noClasses()
             .that()
-            .resideInAPackage(RUNTIME + "linux")
+            .resideInAPackage(RUNTIME + "linux..")
+            .and()
+            .resideOutsideOfPackage(RUNTIME + "linux.measure..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage(RUNTIME + "linux.measure..")

@@ -10,7 +10,7 @@ import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.SiteSnapshot;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /**
  * Builds the snapshot of a cluster that the console {@code console} sees. By default, the cluster has the nodes n1, n2

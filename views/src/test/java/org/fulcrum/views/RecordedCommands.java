@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.views.kit.NodeCommands;
-import org.fulcrum.views.kit.ProgramCommands;
+import org.fulcrum.views.kit.data.NodeCommands;
+import org.fulcrum.views.kit.data.ProgramCommands;
 
 /** Records the commands of a screen as text. A program counts as moving once its move has been ordered. */
 public final class RecordedCommands implements ProgramCommands, NodeCommands {

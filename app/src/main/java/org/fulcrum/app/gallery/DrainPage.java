@@ -9,7 +9,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.views.drain.DrainController;
 import org.fulcrum.views.drain.DrainModel;
 import org.fulcrum.views.drain.DrainView;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.Toasts;
 
 /** Gallery page that shows the drain pane in its different stages. */

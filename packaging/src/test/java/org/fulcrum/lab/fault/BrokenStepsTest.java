@@ -22,7 +22,7 @@ import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.guest.HostFaultPoint;
-import org.fulcrum.runtime.move.FaultPoint;
+import org.fulcrum.runtime.move.steps.FaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.lab.LabPool;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.fault.FaultTable.Fault;
-import org.fulcrum.runtime.move.FaultPoint;
+import org.fulcrum.runtime.move.steps.FaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;

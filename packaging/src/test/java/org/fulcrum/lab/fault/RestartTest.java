@@ -14,7 +14,7 @@ import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.ProgramRun;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.runtime.move.FaultPoint;
+import org.fulcrum.runtime.move.steps.FaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;

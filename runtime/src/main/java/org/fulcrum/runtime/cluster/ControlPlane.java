@@ -1,5 +1,22 @@
 package org.fulcrum.runtime.cluster;
 
+import org.fulcrum.runtime.cluster.request.AccessControl;
+import org.fulcrum.runtime.cluster.message.AddressedEntry;
+import org.fulcrum.runtime.cluster.group.ConsoleAddress;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.group.Group;
+import org.fulcrum.runtime.cluster.group.GroupSettings;
+import org.fulcrum.runtime.cluster.group.Inbox;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.group.NodeAddress;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.request.NodeRequests;
+import org.fulcrum.runtime.cluster.message.ProcessCommand;
+import org.fulcrum.runtime.cluster.message.RateLimit;
+import org.fulcrum.runtime.cluster.codec.ReportBudget;
+import org.fulcrum.runtime.cluster.message.RequestStream;
+import org.fulcrum.runtime.cluster.codec.WireCodec;
+import org.fulcrum.runtime.cluster.codec.WireException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

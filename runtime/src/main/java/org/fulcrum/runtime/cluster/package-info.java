@@ -3,17 +3,12 @@
  * uses JGroups and Kryo.
  *
  * <p>Gossip: each second, a member sends up to 32 entries of its member table to one randomly chosen member
- * ({@code GossipCodec}). It also sends its own {@link org.fulcrum.runtime.cluster.NodeReport}, with the lists of its
+ * ({@code GossipCodec}). It also sends its own {@link org.fulcrum.runtime.cluster.message.NodeReport}, with the lists of its
  * processes, to at most 8 members. Both are sent unreliably and out of band, because the next message replaces them. A
  * member that needs more lists asks for them.
  *
- * <p>Questions: a question goes to one node and has a number. It does not use the group, but a connection whose
- * certificate identifies the caller ({@code NodeRequests}, {@code RequestServer}). The answer carries the same number.
- * An order to move a process gets two answers: "accepted" at once, and the result when the move has ended.
- *
  * <p>Threads: news arrive on JGroups' threads and are decoded there. Reports are passed on directly on that thread, so
- * the code that receives them must not block. Each question is answered on its own virtual thread, at most 256 at a
- * time.
+ * the code that receives them must not block.
  */
 @NullMarked
 package org.fulcrum.runtime.cluster;

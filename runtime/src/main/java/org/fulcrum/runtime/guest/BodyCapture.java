@@ -1,5 +1,10 @@
 package org.fulcrum.runtime.guest;
 
+import org.fulcrum.runtime.guest.link.CommandQueue;
+import org.fulcrum.runtime.guest.running.GuestMail;
+import org.fulcrum.runtime.guest.pending.PendingCall;
+import org.fulcrum.runtime.guest.pending.PendingCalls;
+import org.fulcrum.runtime.guest.running.Session;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -7,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.core.residency.HostedBody;
-import org.fulcrum.runtime.linux.Body;
-import org.fulcrum.runtime.linux.FrameStream;
-import org.fulcrum.runtime.linux.SleepTimes;
+import org.fulcrum.runtime.linux.body.Body;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.proc.SleepTimes;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import org.fulcrum.runtime.guest.pending.CallTotals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -7,9 +8,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.linux.FileHashes;
-import org.fulcrum.runtime.linux.FrameStream;
-import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.files.FileHashes;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.PeerWatches;

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One thread that manages the memory of all guests. It adapts their limits and their {@link KillOrder}, frees buffers
- * that large calls have left behind, and starts the checks of {@link MappingWatch}. The thread ends when there is no
+ * that large calls have left behind, and starts the checks of {@code MappingWatch}. The thread ends when there is no
  * guest.
  */
 final class GuestUpkeep implements AutoCloseable {

@@ -12,9 +12,9 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.TransferRules;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
-import org.fulcrum.runtime.linux.Descriptors;
-import org.fulcrum.runtime.linux.Kernel;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /**

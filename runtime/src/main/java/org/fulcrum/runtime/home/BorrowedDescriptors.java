@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.ChildProcesses;
-import org.fulcrum.runtime.linux.Descriptors;
-import org.fulcrum.runtime.linux.Kernel;
-import org.fulcrum.runtime.linux.Mirrors;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.ChildProcesses;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.deputy.Mirrors;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.ProcSelfFiles;
 import org.jspecify.annotations.Nullable;
 

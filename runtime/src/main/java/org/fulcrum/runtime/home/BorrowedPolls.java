@@ -4,8 +4,8 @@ import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
-import org.fulcrum.runtime.linux.Kernel;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.jspecify.annotations.Nullable;
 

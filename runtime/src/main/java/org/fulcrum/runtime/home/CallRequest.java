@@ -4,7 +4,7 @@ import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.EOFException;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /** A forwarded call that arrived from the host. Its bytes are valid only until the stream receives the next frame. */

@@ -4,10 +4,10 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_CORE;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIG_UNBLOCK;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.Mirrors;
-import org.fulcrum.runtime.linux.Mirrors.Mirror;
-import org.fulcrum.runtime.linux.PidNamespace;
-import org.fulcrum.runtime.linux.Signals;
+import org.fulcrum.runtime.linux.deputy.Mirrors;
+import org.fulcrum.runtime.linux.deputy.Mirrors.Mirror;
+import org.fulcrum.runtime.linux.proc.PidNamespace;
+import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.platform.ProcessImage;
 
 /** Ends a deputy with the same signal that ended its body. */

@@ -8,8 +8,8 @@ import java.util.SequencedMap;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
-import org.fulcrum.runtime.linux.Kernel;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /**

@@ -3,7 +3,7 @@ package org.fulcrum.runtime.home;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.fulcrum.runtime.linux.FileHashes;
+import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.platform.Vma;
 
 /**

@@ -2,7 +2,7 @@ package org.fulcrum.runtime.home;
 
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.FilePipe;
+import org.fulcrum.runtime.linux.net.FilePipe;
 import org.jspecify.annotations.Nullable;
 
 /**

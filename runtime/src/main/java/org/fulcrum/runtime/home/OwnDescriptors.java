@@ -5,8 +5,8 @@ import static org.fulcrum.runtime.abi.FileControl.F_DUPFD;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.DeputyParking.Deputy;
-import org.fulcrum.runtime.linux.Mirrors.Mirror;
+import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.deputy.Mirrors.Mirror;
 
 /**
  * The descriptors that this runtime uses in the deputy. They are hidden from the program. Not thread-safe: used only by

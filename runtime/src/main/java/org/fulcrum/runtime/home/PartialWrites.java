@@ -4,11 +4,11 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.FileKinds;
-import org.fulcrum.runtime.linux.Mirrors;
-import org.fulcrum.runtime.linux.OpenFileCopy;
-import org.fulcrum.runtime.linux.ProcFs;
-import org.fulcrum.runtime.linux.Signals;
+import org.fulcrum.runtime.linux.files.FileKinds;
+import org.fulcrum.runtime.linux.deputy.Mirrors;
+import org.fulcrum.runtime.linux.state.OpenFileCopy;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Signals;
 
 /**
  * Decides whether a write raises SIGPIPE after it has transferred some bytes. A pipe raises the signal as soon as its

@@ -3,8 +3,8 @@ package org.fulcrum.runtime.home;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.fulcrum.runtime.linux.Mirrors;
-import org.fulcrum.runtime.linux.PidNamespace;
+import org.fulcrum.runtime.linux.deputy.Mirrors;
+import org.fulcrum.runtime.linux.proc.PidNamespace;
 import org.fulcrum.runtime.platform.ProcSelfFiles;
 
 /**

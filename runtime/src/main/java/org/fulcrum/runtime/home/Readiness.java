@@ -5,9 +5,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.Descriptors;
-import org.fulcrum.runtime.linux.Kernel;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Watches descriptors on which a poll with a timeout of 0 found nothing ready. The host then answers the same poll

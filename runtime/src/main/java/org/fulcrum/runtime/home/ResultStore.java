@@ -5,7 +5,7 @@ import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.abi.ParasiteLayout;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Stores the last result of each thread of a deputy in a file. The frames with results are built in this file. A later

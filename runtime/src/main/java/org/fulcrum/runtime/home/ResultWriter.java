@@ -5,11 +5,11 @@ import java.util.Objects;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.home.ResultStore.CallState;
 import org.fulcrum.runtime.home.ResultStore.Place;
-import org.fulcrum.runtime.linux.FilePipe;
-import org.fulcrum.runtime.linux.FrameStream;
-import org.fulcrum.runtime.linux.Mirrors;
-import org.fulcrum.runtime.linux.Mirrors.Mirror;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.net.FilePipe;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.deputy.Mirrors;
+import org.fulcrum.runtime.linux.deputy.Mirrors.Mirror;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.wire.Frames;
 

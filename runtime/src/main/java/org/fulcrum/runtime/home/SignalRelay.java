@@ -6,12 +6,12 @@ import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
-import org.fulcrum.runtime.linux.DeputyParking.Deputy;
-import org.fulcrum.runtime.linux.Epoll;
-import org.fulcrum.runtime.linux.FrameStream;
-import org.fulcrum.runtime.linux.Kernel;
-import org.fulcrum.runtime.linux.NativeMemory;
-import org.fulcrum.runtime.linux.SignalLog;
+import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.sys.Epoll;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.deputy.SignalLog;
 import org.fulcrum.runtime.wire.Frames;
 import org.jspecify.annotations.Nullable;
 

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.Map;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.DeputyParking.Deputy;
-import org.fulcrum.runtime.linux.FrameStream;
-import org.fulcrum.runtime.linux.ListenerStatus;
-import org.fulcrum.runtime.linux.NativeMemory;
-import org.fulcrum.runtime.linux.SignalDescriptors;
-import org.fulcrum.runtime.linux.Signals;
+import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.deputy.ListenerStatus;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.proc.SignalDescriptors;
+import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.wire.Frames;
 
 /**

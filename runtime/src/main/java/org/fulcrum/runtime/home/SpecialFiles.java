@@ -7,15 +7,15 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
-import static org.fulcrum.runtime.linux.Descriptors.option;
+import static org.fulcrum.runtime.linux.sys.Descriptors.option;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
-import org.fulcrum.runtime.linux.Descriptors;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /**

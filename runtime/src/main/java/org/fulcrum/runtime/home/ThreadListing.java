@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.Mirrors;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.deputy.Mirrors;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Corrects the listing of /proc/self/task (getdents(2)). The deputy has threads that the program does not have: the

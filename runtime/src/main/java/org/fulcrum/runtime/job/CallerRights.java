@@ -8,10 +8,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.linux.Niceness;
-import org.fulcrum.runtime.linux.PeerCredentials;
-import org.fulcrum.runtime.linux.ProcFs;
-import org.fulcrum.runtime.linux.ResourceLimits;
+import org.fulcrum.runtime.linux.proc.Niceness;
+import org.fulcrum.runtime.linux.net.PeerCredentials;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.state.ResourceLimits;
 
 /** Reads the rights of a caller at the local socket, for a job on another node. */
 public final class CallerRights {

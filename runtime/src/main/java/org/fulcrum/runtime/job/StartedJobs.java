@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 
 /** The jobs that callers on this node have started on other nodes. An entry ends with its {@code fulcrum-run}. */
 public final class StartedJobs {

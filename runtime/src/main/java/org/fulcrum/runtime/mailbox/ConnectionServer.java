@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.IntFunction;
 import org.fulcrum.postal.mailbox.Address;
-import org.fulcrum.runtime.linux.LocalConnection;
-import org.fulcrum.runtime.linux.LocalSocket;
+import org.fulcrum.runtime.linux.net.LocalConnection;
+import org.fulcrum.runtime.linux.net.LocalSocket;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Gives the processes at home their direct connections to other nodes, through a Unix socket. The socket is next to the
  * mailbox directories of the users. A process sends the name of a connection, and receives one byte with a descriptor.
  * If there is no such connection, the process receives nothing. Processes that are away ask their host instead
- * (guest/MailCalls).
+ * (guest/running/MailCalls).
  */
 final class ConnectionServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionServer.class);

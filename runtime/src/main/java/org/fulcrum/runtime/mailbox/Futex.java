@@ -6,8 +6,8 @@ import java.lang.foreign.MemorySegment;
 import org.fulcrum.postal.mailbox.Sleeper;
 import org.fulcrum.postal.mailbox.Waker;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.Kernel;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /** Sleeps and wakes on a word of memory that is shared with other processes: futex(2) without FUTEX_PRIVATE_FLAG. */
 final class Futex implements Waker, Sleeper {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.linux.HostUser;
+import org.fulcrum.runtime.linux.sys.HostUser;
 
 /**
  * Translates the paths by which a process names the mailboxes of its user. A path may come from another node, if the

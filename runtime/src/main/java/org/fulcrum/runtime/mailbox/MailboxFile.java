@@ -9,8 +9,8 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.Kernel;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * A mailbox file on this node, which a body of the same user wants to open or remove.

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.linux.HostUsers;
+import org.fulcrum.runtime.linux.sys.HostUsers;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;

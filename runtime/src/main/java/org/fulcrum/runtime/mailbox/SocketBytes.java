@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.ClosedChannelException;
-import org.fulcrum.runtime.linux.FrameStream;
-import org.fulcrum.runtime.linux.NativeMemory;
-import org.fulcrum.runtime.linux.StreamSocket;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.net.StreamSocket;
 
 /**
  * The raw bytes of a stream after its opening frames. One thread can read while another thread writes. {@link #close}

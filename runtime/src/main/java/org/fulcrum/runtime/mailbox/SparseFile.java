@@ -8,8 +8,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.Kernel;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /** Creates and empties sparse files. These consist mostly of holes, which use no storage. */
 final class SparseFile {

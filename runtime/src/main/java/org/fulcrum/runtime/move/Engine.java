@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.move;
 
+import org.fulcrum.runtime.move.process.ProcessStatus;
+import org.fulcrum.runtime.move.rules.Reservation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +19,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.guest.CallTotals;
+import org.fulcrum.runtime.guest.pending.CallTotals;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.move;
 
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCONT;
 import java.time.Duration;
@@ -17,8 +19,8 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
 import org.fulcrum.runtime.guest.GuestBodies;
-import org.fulcrum.runtime.linux.ProcFs;
-import org.fulcrum.runtime.linux.Signals;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

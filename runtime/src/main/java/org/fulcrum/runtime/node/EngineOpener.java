@@ -7,7 +7,7 @@ import org.fulcrum.runtime.job.JobConnections;
 import org.fulcrum.runtime.job.JobOwner;
 import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.move.Peers;
+import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;

@@ -3,7 +3,7 @@ package org.fulcrum.runtime.scheduling;
 import java.util.List;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.gossip.MemberTable;

@@ -16,12 +16,12 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.DrainSteps;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.move.rules.Reservation;
 
 /** The plan of a drain that operators see before they order the drain. Thread-safe. */
 public final class DrainPreview {

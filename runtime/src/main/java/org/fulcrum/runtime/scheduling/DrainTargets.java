@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.scheduling;
 
-import org.fulcrum.runtime.move.ProcessStatus;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.DrainPlanner;
 import org.fulcrum.runtime.core.balance.DrainSteps;
 import org.fulcrum.runtime.core.balance.ProcessView;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.core.balance.SiteRules;
 import org.fulcrum.runtime.core.gossip.MemberTable;

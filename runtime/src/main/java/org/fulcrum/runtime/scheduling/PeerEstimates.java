@@ -10,14 +10,14 @@ import java.util.function.Predicate;
 import org.fulcrum.runtime.api.LastMove;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.SentProcesses;
 import org.fulcrum.runtime.core.balance.Trust;
 import org.fulcrum.runtime.core.gossip.MemberTable;
-import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.move.rules.Reservation;
 
 /**
  * This node's estimates about other nodes, as input for decisions. The reports of the other nodes are corrected in two

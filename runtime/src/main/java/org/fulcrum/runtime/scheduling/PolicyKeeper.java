@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.SiteOrder;
-import org.fulcrum.runtime.cluster.ControlMessage.VersionedPolicy;
+import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.balance.Policy;

@@ -7,7 +7,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.cluster.NodeRequests;
+import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.security.Caller;
 

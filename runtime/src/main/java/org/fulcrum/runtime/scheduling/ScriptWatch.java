@@ -4,11 +4,11 @@ import java.util.HashMap;
 import java.util.Map;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.cluster.HomeReport;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.HomeStay;
 import org.fulcrum.runtime.core.balance.ProcessView;
-import org.fulcrum.runtime.linux.ProcStat;
+import org.fulcrum.runtime.linux.proc.ProcStat;
 
 /**
  * Keeps scripts at home: processes whose ended children have recently used more processor time than the process itself.

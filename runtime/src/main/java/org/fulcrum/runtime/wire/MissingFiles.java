@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.fulcrum.runtime.linux.FileHashes;
-import org.fulcrum.runtime.linux.FileLeases;
-import org.fulcrum.runtime.linux.MappingFile;
+import org.fulcrum.runtime.linux.files.FileHashes;
+import org.fulcrum.runtime.linux.files.FileLeases;
+import org.fulcrum.runtime.linux.proc.MappingFile;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;
 

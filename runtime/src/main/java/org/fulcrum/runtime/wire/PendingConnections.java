@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.fulcrum.runtime.linux.StreamSocket;
+import org.fulcrum.runtime.linux.net.StreamSocket;
 
 /**
  * The connections that are neither accepted nor refused yet. If there are too many, the address with the most

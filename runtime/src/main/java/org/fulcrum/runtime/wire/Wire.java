@@ -6,7 +6,7 @@ import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.api.NodeRelease;
-import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.platform.BodyLayout;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;

@@ -1,5 +1,10 @@
 package org.fulcrum.runtime.cluster;
 
+import org.fulcrum.runtime.cluster.message.AddressedEntry;
+import org.fulcrum.runtime.cluster.group.ConsoleAddress;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.codec.Reports;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;

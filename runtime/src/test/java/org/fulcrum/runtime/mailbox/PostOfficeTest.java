@@ -15,7 +15,7 @@ import org.fulcrum.postal.ring.RingConsumer;
 import org.fulcrum.postal.ring.RingProducer;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.linux.HostUser;
+import org.fulcrum.runtime.linux.sys.HostUser;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Identity;
 import org.junit.jupiter.api.AfterEach;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
-import org.fulcrum.runtime.move.Peers;
-import org.fulcrum.runtime.move.Reservation;
+import org.fulcrum.runtime.move.rules.Peers;
+import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 

@@ -27,7 +27,7 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.cluster.RelaySettings;
+import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node;
 
-import org.fulcrum.runtime.move.ProcessStatus;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;

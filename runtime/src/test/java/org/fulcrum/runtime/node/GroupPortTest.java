@@ -16,7 +16,7 @@ import java.util.Random;
 import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.ConnectionSettings;
 import org.fulcrum.runtime.api.Connector;
-import org.fulcrum.runtime.cluster.Seed;
+import org.fulcrum.runtime.cluster.message.Seed;
 import org.jgroups.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

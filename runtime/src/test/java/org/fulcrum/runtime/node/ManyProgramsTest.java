@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.Connector;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.guest.CallTotals;
+import org.fulcrum.runtime.guest.pending.CallTotals;
 import org.fulcrum.runtime.move.Engine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

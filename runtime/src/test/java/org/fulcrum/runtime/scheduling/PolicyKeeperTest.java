@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.ControlMessage.VersionedPolicy;
+import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
 import org.fulcrum.runtime.core.balance.Automation;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.junit.jupiter.api.Test;

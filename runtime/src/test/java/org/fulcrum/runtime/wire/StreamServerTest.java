@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.fulcrum.runtime.linux.FrameStream;
+import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;

@@ -12,10 +12,10 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.decisions.ReasonText;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.MoveProgress;
-import org.fulcrum.views.kit.OutageText;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.OutageText;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /** Converts the recent moves and the deaths of nodes in a snapshot to rows of text. */
 public final class ActivityModel {

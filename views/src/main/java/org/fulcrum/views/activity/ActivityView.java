@@ -19,7 +19,7 @@ import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.activity.ActivityModel.Row;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

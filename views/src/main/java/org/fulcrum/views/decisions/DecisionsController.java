@@ -3,8 +3,8 @@ package org.fulcrum.views.decisions;
 import java.util.List;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Recommendation;
-import org.fulcrum.views.kit.Notice;
-import org.fulcrum.views.kit.ProgramCommands;
+import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.kit.data.ProgramCommands;
 
 /** Applies recommendations. */
 public final class DecisionsController {

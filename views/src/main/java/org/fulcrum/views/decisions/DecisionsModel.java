@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
-import org.fulcrum.views.kit.AutomationText;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.ProgramCommands;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.AutomationText;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.ProgramCommands;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the shown recommendations to rows of text. Does not use JavaFX. */

@@ -10,9 +10,9 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.NameOrder;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.NameOrder;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /**

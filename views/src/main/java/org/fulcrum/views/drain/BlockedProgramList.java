@@ -4,7 +4,7 @@ import java.util.List;
 import javafx.scene.control.Label;
 import javafx.scene.layout.VBox;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.data.Formats;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

@@ -3,10 +3,10 @@ package org.fulcrum.views.drain;
 import java.util.concurrent.Executor;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Operator;
-import org.fulcrum.views.kit.Answer;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.NodeCommands;
-import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.data.Answer;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.NodeCommands;
+import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.plan.PlanController;
 
 /**

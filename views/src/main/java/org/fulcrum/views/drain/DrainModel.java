@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeSnapshot;
-import org.fulcrum.views.kit.SwitchOff;
+import org.fulcrum.views.kit.data.SwitchOff;
 import org.fulcrum.views.plan.PlanModel;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package org.fulcrum.views.drain;
 
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.plan.PlanModel;
 
 /** Texts of the drain pane. */

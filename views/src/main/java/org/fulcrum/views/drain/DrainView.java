@@ -11,7 +11,7 @@ import javafx.scene.layout.Priority;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.views.kit.AvailabilityBadge;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.SwitchOffLabel;
 import org.fulcrum.views.plan.PlanView;
 import org.kordamp.ikonli.feather.Feather;

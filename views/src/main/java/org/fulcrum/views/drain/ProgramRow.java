@@ -11,7 +11,7 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.MoveProgress;
 
 /**

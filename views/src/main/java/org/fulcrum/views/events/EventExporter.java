@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.EventExport;
 import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.Notice;
 
 /** Writes events to a file off the JavaFX thread, and shows a notice with the result. */
 final class EventExporter {

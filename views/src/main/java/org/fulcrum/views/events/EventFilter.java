@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterEvent;
-import org.fulcrum.views.kit.WordFilter;
+import org.fulcrum.views.kit.data.WordFilter;
 
 /**
  * The user's choice among the events.

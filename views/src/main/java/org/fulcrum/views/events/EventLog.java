@@ -10,8 +10,8 @@ import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.views.kit.Answer;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.data.Answer;
+import org.fulcrum.views.kit.data.Formats;
 
 /**
  * A copy of the latest events of the archive. Most requests ask only for the last minutes, because each request goes to

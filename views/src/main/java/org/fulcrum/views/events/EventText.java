@@ -4,8 +4,8 @@ import java.time.ZoneId;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.decisions.ReasonText;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.RowMark;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.RowMark;
 
 /** Texts that describe an event. */
 public final class EventText {

@@ -1,5 +1,7 @@
 package org.fulcrum.views.kit;
 
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.Freshness;
 import javafx.css.PseudoClass;
 import javafx.scene.control.Label;
 import org.kordamp.ikonli.feather.Feather;

@@ -1,5 +1,6 @@
 package org.fulcrum.views.kit;
 
+import org.fulcrum.views.kit.data.HomePalette;
 import javafx.scene.control.Label;
 import javafx.scene.control.OverrunStyle;
 

@@ -1,5 +1,6 @@
 package org.fulcrum.views.kit;
 
+import org.fulcrum.views.kit.data.Formats;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;

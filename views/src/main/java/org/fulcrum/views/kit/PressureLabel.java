@@ -1,5 +1,6 @@
 package org.fulcrum.views.kit;
 
+import org.fulcrum.views.kit.data.Formats;
 import javafx.css.PseudoClass;
 import javafx.geometry.Pos;
 import javafx.scene.control.Label;

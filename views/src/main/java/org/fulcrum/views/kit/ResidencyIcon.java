@@ -4,7 +4,7 @@ import org.fulcrum.runtime.api.Residency;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
-/** Icon for the residency of a process. {@link Formats#residency} returns the matching text. */
+/** Icon for the residency of a process. {@code Formats.residency} returns the matching text. */
 public final class ResidencyIcon extends FontIcon {
     /** Creates an icon for a process at home. */
     public ResidencyIcon() {

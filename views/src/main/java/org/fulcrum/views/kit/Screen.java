@@ -1,5 +1,6 @@
 package org.fulcrum.views.kit;
 
+import org.fulcrum.views.kit.data.SnapshotIndex;
 /** A screen of the console. Only the visible screen receives snapshots. */
 public interface Screen {
 

@@ -19,7 +19,7 @@ public final class SwitchOffLabel extends Label {
         managedProperty().bind(visibleProperty());
     }
 
-    /** Shows a text of {@link SwitchOff}. Hides the label if the text is empty. */
+    /** Shows a text of {@code SwitchOff}. Hides the label if the text is empty. */
     public void show(String text, boolean safe) {
         setText(text);
         setVisible(!text.isEmpty());

@@ -1,5 +1,6 @@
 package org.fulcrum.views.kit;
 
+import org.fulcrum.views.kit.data.Notice;
 import atlantafx.base.controls.Notification;
 import atlantafx.base.theme.Styles;
 import java.util.Locale;

@@ -1,5 +1,7 @@
 package org.fulcrum.views.map;
 
+import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.MapModel;
 import java.util.List;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;

@@ -1,5 +1,10 @@
 package org.fulcrum.views.map;
 
+import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.cards.ProcessChip;
+import org.fulcrum.views.map.model.ProcessText;
+import org.fulcrum.views.map.cards.Viewport;
 import java.util.Optional;
 import java.util.function.Function;
 import javafx.event.EventHandler;

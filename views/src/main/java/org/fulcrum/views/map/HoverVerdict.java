@@ -1,5 +1,9 @@
 package org.fulcrum.views.map;
 
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.cards.NodeCard;
+import org.fulcrum.views.map.model.Preflight;
+import org.fulcrum.views.map.cards.VerdictPanel;
 import java.util.Optional;
 import java.util.function.Function;
 import javafx.geometry.Bounds;

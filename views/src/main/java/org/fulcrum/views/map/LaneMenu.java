@@ -1,5 +1,8 @@
 package org.fulcrum.views.map;
 
+import org.fulcrum.views.map.cards.LaneHeader;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.SiteCommands;
 import java.util.List;
 import javafx.scene.control.MenuItem;
 import javafx.scene.input.KeyCode;

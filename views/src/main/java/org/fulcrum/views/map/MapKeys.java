@@ -1,5 +1,11 @@
 package org.fulcrum.views.map;
 
+import org.fulcrum.views.map.cards.CardPool;
+import org.fulcrum.views.map.model.MapCommands;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.MoveSender;
+import org.fulcrum.views.map.cards.NodeCard;
+import org.fulcrum.views.map.cards.ProcessChip;
 import java.util.List;
 import javafx.geometry.Side;
 import javafx.scene.Node;

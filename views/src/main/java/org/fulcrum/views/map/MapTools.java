@@ -1,5 +1,7 @@
 package org.fulcrum.views.map;
 
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.Zoom;
 import java.util.function.Consumer;
 import javafx.geometry.Pos;
 import javafx.scene.control.Button;

@@ -2,10 +2,7 @@
  * Map of the cluster. A lane shows a site, a card or a tile shows a node, and a chip shows a program on the card of its
  * current node. The user moves programs by dragging them or with the keyboard.
  *
- * <p>{@link org.fulcrum.views.map.MapModel} contains the shown snapshot, the selection, the drag and the pending
- * orders. {@link org.fulcrum.views.map.MapController} asks for preflight checks.
- * {@link org.fulcrum.views.map.MoveSender} sends the move orders of all screens. {@link org.fulcrum.views.map.MapView}
- * draws the map.
+ * <p>{@link org.fulcrum.views.map.MapView} draws the state in {@code model} with the controls in {@code cards}.
  *
  * <p>Nothing moves under the pointer: {@code NodeOrder} decides when nodes change places, and {@code ChipSlots} when
  * chips do. Only visible rows are drawn: each lane has a {@code NodeGrid} that computes the place of every node.

@@ -21,7 +21,7 @@ import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.events.EventText;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.node.HourPlot.EventMark;
 
 /** Three charts of a node's last hour: processors, memory, and the time spent waiting for memory. */

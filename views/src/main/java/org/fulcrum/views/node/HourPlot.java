@@ -12,7 +12,7 @@ import javafx.scene.shape.Line;
 import javafx.scene.shape.Polygon;
 import javafx.scene.shape.Polyline;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.RowMark;
+import org.fulcrum.views.kit.data.RowMark;
 
 /** Draws the curves of one figure, the node's capacity, and events as marks above the curves. */
 final class HourPlot extends Region {

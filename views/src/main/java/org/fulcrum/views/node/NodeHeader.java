@@ -11,8 +11,8 @@ import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.views.kit.AvailabilityBadge;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.NodeCommands;
-import org.fulcrum.views.kit.SwitchOff;
+import org.fulcrum.views.kit.data.NodeCommands;
+import org.fulcrum.views.kit.data.SwitchOff;
 import org.fulcrum.views.kit.SwitchOffLabel;
 
 /** Name and state of a node, with the buttons that drain, cordon and open the node. */

@@ -9,7 +9,7 @@ import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.views.events.EventLog;
-import org.fulcrum.views.kit.Answer;
+import org.fulcrum.views.kit.data.Answer;
 
 /** Fetches the samples and the events of one node's last hour. */
 final class NodeHistory {

@@ -7,13 +7,13 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.FilterField;
-import org.fulcrum.views.kit.IndexedRows;
-import org.fulcrum.views.kit.NameOrder;
-import org.fulcrum.views.kit.RowMark;
-import org.fulcrum.views.kit.SnapshotIndex;
-import org.fulcrum.views.kit.SteadyTable;
-import org.fulcrum.views.kit.WordFilter;
+import org.fulcrum.views.kit.table.FilterField;
+import org.fulcrum.views.kit.table.IndexedRows;
+import org.fulcrum.views.kit.data.NameOrder;
+import org.fulcrum.views.kit.data.RowMark;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.kit.table.SteadyTable;
+import org.fulcrum.views.kit.data.WordFilter;
 import org.jspecify.annotations.Nullable;
 
 /** List of all nodes with a filter. Dead nodes come first. */

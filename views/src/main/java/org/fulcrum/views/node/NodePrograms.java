@@ -13,12 +13,12 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.HomePalette;
-import org.fulcrum.views.kit.IndexedRows;
-import org.fulcrum.views.kit.ProgramCommands;
-import org.fulcrum.views.kit.ProgramEntry;
-import org.fulcrum.views.kit.SteadyTable;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.kit.table.IndexedRows;
+import org.fulcrum.views.kit.data.ProgramCommands;
+import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.table.SteadyTable;
 import org.jspecify.annotations.Nullable;
 
 /** Table of the programs that run on a node, that need the node as their home, or that were lost with the node. */

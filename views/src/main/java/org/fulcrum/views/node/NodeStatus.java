@@ -8,11 +8,11 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.Freshness;
-import org.fulcrum.views.kit.LocalSite;
-import org.fulcrum.views.kit.ProgramEntry;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.LocalSite;
+import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /**
  * The state of one node in a snapshot.

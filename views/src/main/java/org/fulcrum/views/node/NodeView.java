@@ -13,14 +13,14 @@ import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.views.events.EventText;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.HomePalette;
-import org.fulcrum.views.kit.IndexedRows;
-import org.fulcrum.views.kit.NodeCommands;
-import org.fulcrum.views.kit.ProgramCommands;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.kit.table.IndexedRows;
+import org.fulcrum.views.kit.data.NodeCommands;
+import org.fulcrum.views.kit.data.ProgramCommands;
 import org.fulcrum.views.kit.Screen;
-import org.fulcrum.views.kit.SnapshotIndex;
-import org.fulcrum.views.kit.SteadyTable;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.kit.table.SteadyTable;
 import org.jspecify.annotations.Nullable;
 
 /** Screen for one node, with a list from which the user chooses the node. */

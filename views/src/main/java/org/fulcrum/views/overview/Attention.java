@@ -19,12 +19,12 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.views.decisions.SteadyRecommendations;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.Freshness;
-import org.fulcrum.views.kit.NameOrder;
-import org.fulcrum.views.kit.Notice;
-import org.fulcrum.views.kit.SnapshotIndex;
-import org.fulcrum.views.map.Trouble;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.NameOrder;
+import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.map.model.Trouble;
 
 /** Finds what needs the attention of an administrator, the worst first. Does not use JavaFX. */
 final class Attention {

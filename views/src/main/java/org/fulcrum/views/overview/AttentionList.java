@@ -14,8 +14,8 @@ import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.ListSync;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.table.ListSync;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

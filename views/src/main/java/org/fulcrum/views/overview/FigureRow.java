@@ -15,9 +15,9 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSample;
-import org.fulcrum.views.kit.Answer;
+import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /** The five figures side by side, each with its last hour. Asks the archive for the samples every 10 s. */

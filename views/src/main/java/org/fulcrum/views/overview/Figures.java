@@ -9,9 +9,9 @@ import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.Freshness;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /** Computes the five figures of the local site from a snapshot and the samples of the last hour. */
 final class Figures {

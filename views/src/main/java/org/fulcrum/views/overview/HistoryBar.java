@@ -14,7 +14,7 @@ import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.map.MapModel;
+import org.fulcrum.views.map.model.MapModel;
 
 /** The slider that shows the map at an earlier time. Its right end is the present. */
 final class HistoryBar extends HBox {

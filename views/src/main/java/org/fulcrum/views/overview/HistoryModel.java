@@ -8,10 +8,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.views.kit.Answer;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.SnapshotIndex;
-import org.fulcrum.views.map.MapModel;
+import org.fulcrum.views.kit.data.Answer;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.map.model.MapModel;
 
 /**
  * The time that the map shows. At most one request to the archive is open, so a moving slider skips times instead of

@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.NodeLoss;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.Notice;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /**
  * Announces once that a node does not respond, and once that it has died, on whichever screen the user is. Does not use

@@ -8,8 +8,8 @@ import javafx.scene.layout.Priority;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.kit.Screen;
-import org.fulcrum.views.kit.SnapshotIndex;
-import org.fulcrum.views.map.MapModel;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.MapView;
 
 /** The first screen: five figures on top, the map below, and what needs attention beside the map. */

@@ -4,9 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.fulcrum.views.kit.Answer;
-import org.fulcrum.views.kit.Notice;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.Answer;
+import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /**
  * Sends the orders of a plan pane. Answers appear in the pane, or as notices if the pane does not show the ordered node

@@ -2,7 +2,7 @@ package org.fulcrum.views.plan;
 
 import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package org.fulcrum.views.policy;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.fulcrum.runtime.api.Operator;
-import org.fulcrum.views.kit.Answer;
+import org.fulcrum.views.kit.data.Answer;
 
 /** Sends policy changes to the cluster, one at a time. */
 public final class PolicyController {

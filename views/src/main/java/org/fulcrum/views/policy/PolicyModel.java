@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.PolicySnapshot;
-import org.fulcrum.views.kit.AutomationText;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.AutomationText;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /** The policy of the cluster as this console knows it. Does not use JavaFX. Calls one listener after every change. */

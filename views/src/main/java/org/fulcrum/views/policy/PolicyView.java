@@ -10,7 +10,7 @@ import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Screen;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

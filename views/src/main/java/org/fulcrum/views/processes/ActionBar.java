@@ -16,9 +16,9 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.ProgramCommands;
-import org.fulcrum.views.kit.ProgramEntry;
-import org.fulcrum.views.kit.SteadyTable;
+import org.fulcrum.views.kit.data.ProgramCommands;
+import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.table.SteadyTable;
 
 /** The commands for the selected programs: buttons, keys and dragging. Lost and ended programs are left out. */
 final class ActionBar extends HBox {

@@ -13,10 +13,10 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.ProgramCommands;
-import org.fulcrum.views.kit.ProgramEntry;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.ProgramCommands;
+import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /** Side panel that explains why the selected program is slow. Its advice does not change under the pointer. */

@@ -1,8 +1,8 @@
 package org.fulcrum.views.processes;
 
 import java.util.function.Predicate;
-import org.fulcrum.views.kit.ProgramEntry;
-import org.fulcrum.views.kit.WordFilter;
+import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.data.WordFilter;
 
 /** Accepts a program if every word of the filter text occurs in its key, node, user, state or command. */
 final class ProcessFilter implements Predicate<ProgramEntry> {

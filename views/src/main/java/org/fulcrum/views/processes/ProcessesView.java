@@ -12,18 +12,18 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.views.kit.BackgroundUpdate;
+import org.fulcrum.views.kit.data.BackgroundUpdate;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.FilterField;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.HomePalette;
-import org.fulcrum.views.kit.IndexedRows;
-import org.fulcrum.views.kit.Notice;
-import org.fulcrum.views.kit.ProgramCommands;
-import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.kit.table.FilterField;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.kit.table.IndexedRows;
+import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.kit.data.ProgramCommands;
+import org.fulcrum.views.kit.data.ProgramEntry;
 import org.fulcrum.views.kit.Screen;
-import org.fulcrum.views.kit.SnapshotIndex;
-import org.fulcrum.views.kit.SteadyTable;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.kit.table.SteadyTable;
 import org.jspecify.annotations.Nullable;
 
 /** Screen with a table of all programs, commands for the selected programs, and a diagnosis of one program. */

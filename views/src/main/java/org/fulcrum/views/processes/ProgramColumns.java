@@ -11,11 +11,11 @@ import javafx.scene.control.TableColumn;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.HomePalette;
-import org.fulcrum.views.kit.NameOrder;
-import org.fulcrum.views.kit.ProgramEntry;
-import org.fulcrum.views.kit.SteadyTable;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.kit.data.NameOrder;
+import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.table.SteadyTable;
 
 /** The columns of the table of programs, and the order that the user has chosen with them. */
 final class ProgramColumns {

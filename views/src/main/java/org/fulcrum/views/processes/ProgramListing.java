@@ -3,11 +3,11 @@ package org.fulcrum.views.processes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.IndexedRows;
-import org.fulcrum.views.kit.NameOrder;
-import org.fulcrum.views.kit.ProgramEntry;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.table.IndexedRows;
+import org.fulcrum.views.kit.data.NameOrder;
+import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /**
  * The filtered and sorted programs of a snapshot. Does not use JavaFX, and is built off the JavaFX thread.

@@ -5,10 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessSnapshot;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.Freshness;
-import org.fulcrum.views.kit.LocalSite;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.LocalSite;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /**
  * Explains why a program is slow, and finds a node where the program would run faster. The estimate follows the model

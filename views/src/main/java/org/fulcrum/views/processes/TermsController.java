@@ -7,9 +7,9 @@ import java.util.concurrent.Executor;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.views.kit.Answer;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.data.Answer;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.Notice;
 
 /** Changes the class of programs, or whether nodes may move them. Shows one notice per order. Does not use JavaFX. */
 final class TermsController {

@@ -10,9 +10,9 @@ import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
-import org.fulcrum.views.kit.Formats;
-import org.fulcrum.views.kit.NameOrder;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.NameOrder;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /** Finds nodes, users and programs that contain all words of a text. Ignores upper and lower case. */
 final class Search {

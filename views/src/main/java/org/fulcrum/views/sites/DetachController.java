@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.SiteOrder;
-import org.fulcrum.views.kit.Notice;
-import org.fulcrum.views.map.SiteCommands;
+import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.map.model.SiteCommands;
 import org.fulcrum.views.plan.PlanController;
 
 /** Handles the user's actions in the detach pane. Sends orders to detach other sites or to attach them again. */

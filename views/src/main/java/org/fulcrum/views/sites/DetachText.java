@@ -2,7 +2,7 @@ package org.fulcrum.views.sites;
 
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.SiteSnapshot;
-import org.fulcrum.views.kit.Formats;
+import org.fulcrum.views.kit.data.Formats;
 
 /** Texts of the detach pane. */
 final class DetachText {

@@ -10,7 +10,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.junit.jupiter.api.Test;
 
 class ActivityModelTest {

@@ -21,7 +21,7 @@ import org.fulcrum.views.ManualClock;
 import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.Windows;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
 import org.junit.jupiter.api.Tag;

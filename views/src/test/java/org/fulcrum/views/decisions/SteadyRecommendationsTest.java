@@ -11,7 +11,7 @@ import org.fulcrum.views.ManualClock;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
-import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.data.Notice;
 import org.junit.jupiter.api.Test;
 
 class SteadyRecommendationsTest {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.EventExport;
 import org.fulcrum.views.ScriptedArchive;
-import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.data.Notice;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

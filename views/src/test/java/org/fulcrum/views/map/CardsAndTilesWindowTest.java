@@ -1,5 +1,7 @@
 package org.fulcrum.views.map;
 
+import org.fulcrum.views.map.cards.NodeCard;
+import org.fulcrum.views.map.model.Zoom;
 import static org.fulcrum.views.Windows.hasPseudoClass;
 import static org.fulcrum.views.Windows.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;

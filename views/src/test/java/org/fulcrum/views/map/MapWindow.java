@@ -1,5 +1,9 @@
 package org.fulcrum.views.map;
 
+import org.fulcrum.views.map.model.AskedCommands;
+import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.cards.ProcessChip;
 import static org.fulcrum.views.Windows.until;
 
 import java.time.Clock;
@@ -29,8 +33,8 @@ import org.fulcrum.views.Display;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
 import org.fulcrum.views.Windows;
-import org.fulcrum.views.kit.HomePalette;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
 import org.junit.jupiter.api.AfterEach;

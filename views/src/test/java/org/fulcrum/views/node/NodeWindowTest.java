@@ -20,7 +20,7 @@ import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedArchive;
 import org.fulcrum.views.Windows;
-import org.fulcrum.views.kit.HomePalette;
+import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.Theme;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.decisions.SteadyRecommendations;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.junit.jupiter.api.Test;
 
 class AttentionTest {

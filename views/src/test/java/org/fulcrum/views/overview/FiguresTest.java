@@ -12,7 +12,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.junit.jupiter.api.Test;
 
 class FiguresTest {

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.junit.jupiter.api.Test;
 
 class LossNoticesTest {

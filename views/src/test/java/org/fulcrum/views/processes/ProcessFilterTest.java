@@ -3,7 +3,7 @@ package org.fulcrum.views.processes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.fulcrum.views.Samples;
-import org.fulcrum.views.kit.ProgramEntry;
+import org.fulcrum.views.kit.data.ProgramEntry;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

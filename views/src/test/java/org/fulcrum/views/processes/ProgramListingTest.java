@@ -10,9 +10,9 @@ import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
-import org.fulcrum.views.kit.ProgramEntry;
-import org.fulcrum.views.kit.SnapshotIndex;
-import org.fulcrum.views.kit.SwitchOff;
+import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.kit.data.SwitchOff;
 import org.junit.jupiter.api.Test;
 
 class ProgramListingTest {

@@ -9,7 +9,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.views.ScriptedOperator;
-import org.fulcrum.views.kit.Notice;
+import org.fulcrum.views.kit.data.Notice;
 import org.junit.jupiter.api.Test;
 
 class TermsControllerTest {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
-import org.fulcrum.views.kit.SnapshotIndex;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.junit.jupiter.api.Test;
 
 class SearchTest {

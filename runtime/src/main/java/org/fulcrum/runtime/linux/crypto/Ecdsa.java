@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
-import org.fulcrum.runtime.linux.NativeMemory;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.jspecify.annotations.Nullable;
 
 /** ECDSA with SHA-256. Not thread-safe. */

@@ -5,7 +5,7 @@ import com.sun.jna.Native;
 import com.sun.jna.ptr.LongByReference;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.fulcrum.runtime.linux.NativePrograms;
+import org.fulcrum.runtime.linux.sys.NativePrograms;
 
 /**
  * Measures the speed of this node's processors: the time that one processor takes for a fixed amount of work

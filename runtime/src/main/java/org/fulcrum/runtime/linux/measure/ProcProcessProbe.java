@@ -8,11 +8,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.fulcrum.runtime.linux.CommandLine;
-import org.fulcrum.runtime.linux.KernelFiles;
-import org.fulcrum.runtime.linux.KernelText;
-import org.fulcrum.runtime.linux.ProcStat;
-import org.fulcrum.runtime.linux.ThreadTimes;
+import org.fulcrum.runtime.linux.proc.CommandLine;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.linux.proc.KernelText;
+import org.fulcrum.runtime.linux.proc.ProcStat;
+import org.fulcrum.runtime.linux.proc.ThreadTimes;
 import org.fulcrum.runtime.platform.ProcessProbe;
 import org.fulcrum.runtime.platform.ProcessReading;
 

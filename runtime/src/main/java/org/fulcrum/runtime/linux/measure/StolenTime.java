@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.linux.measure;
 
 import java.nio.file.Path;
-import org.fulcrum.runtime.linux.KernelFiles;
-import org.fulcrum.runtime.linux.KernelText;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.linux.proc.KernelText;
 
 /**
  * Measures the processor time that the hypervisor takes from this machine while its processors have work. Reads

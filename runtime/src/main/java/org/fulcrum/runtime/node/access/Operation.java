@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.runtime.cluster.ControlMessage;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.security.Action;
 
 /**

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.linux.ChildProcesses;
+import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.Account;
 import org.jspecify.annotations.Nullable;

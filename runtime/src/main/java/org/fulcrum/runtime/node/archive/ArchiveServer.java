@@ -7,9 +7,9 @@ import java.util.SequencedMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.ArchiveRequests;
-import org.fulcrum.runtime.cluster.ControlMessage;
-import org.fulcrum.runtime.cluster.Request;
+import org.fulcrum.runtime.cluster.message.ArchiveRequests;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.security.Caller;
 

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.cluster.GuestReport;
-import org.fulcrum.runtime.cluster.HomeReport;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.GuestReport;
+import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.platform.OutageTimeouts;
 

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node.archive;
 
-import org.fulcrum.runtime.move.ProcessStatus;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.runtime.cluster.ArchiveRequests;
-import org.fulcrum.runtime.cluster.ControlMessage;
-import org.fulcrum.runtime.cluster.HomeReport;
-import org.fulcrum.runtime.cluster.NodeReport;
-import org.fulcrum.runtime.cluster.Request;
+import org.fulcrum.runtime.cluster.message.ArchiveRequests;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node.archive;
 
-import org.fulcrum.runtime.move.ProcessStatus;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -17,10 +17,10 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.cluster.ControlMessage;
-import org.fulcrum.runtime.cluster.HomeReport;
-import org.fulcrum.runtime.cluster.NodeReport;
-import org.fulcrum.runtime.cluster.Request;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.security.Action;
 

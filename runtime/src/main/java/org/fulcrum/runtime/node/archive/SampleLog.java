@@ -14,7 +14,7 @@ import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.platform.NodeReading;
 
 /**

@@ -2,7 +2,7 @@ package org.fulcrum.runtime.node.archive;
 
 import java.util.Optional;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.cluster.HomeReport;
+import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.node.membership.Visibility;
 
 /** A program in an event or a loss. The names of the components are the keys of the stored formats. */

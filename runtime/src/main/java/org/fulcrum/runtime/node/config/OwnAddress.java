@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import org.fulcrum.runtime.cluster.Seed;
+import org.fulcrum.runtime.cluster.message.Seed;
 
 /** Finds the IP address of this machine that other nodes can reach. */
 public final class OwnAddress {

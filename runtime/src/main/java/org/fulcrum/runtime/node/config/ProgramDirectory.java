@@ -3,7 +3,7 @@ package org.fulcrum.runtime.node.config;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.linux.NativePrograms;
+import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.platform.DefaultPaths;
 
 /**

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node.config;
 
-import org.fulcrum.runtime.linux.KernelProbe;
+import org.fulcrum.runtime.linux.body.KernelProbe;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.fulcrum.runtime.linux.KernelFeatures;
-import org.fulcrum.runtime.linux.NativePrograms;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
+import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.fulcrum.runtime.node.socket.NoNodeException;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.cluster.Seed;
+import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.node.config.Diagnosis;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
 import org.fulcrum.runtime.node.config.NodeConfig;

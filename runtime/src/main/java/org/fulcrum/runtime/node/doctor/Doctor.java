@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.fulcrum.runtime.cluster.Seed;
+import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.node.config.ConfigException;
 import org.fulcrum.runtime.node.config.ConfigFile;
 import org.fulcrum.runtime.node.config.Diagnosis;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.fulcrum.runtime.linux.ChildProcesses;
+import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.platform.DefaultPaths;
 
 /** The systemd unit that runs the node of this machine. */

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.cluster.NodeReport;
-import org.fulcrum.runtime.cluster.ProcessCommand;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 
 /**

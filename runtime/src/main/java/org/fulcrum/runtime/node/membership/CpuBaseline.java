@@ -2,7 +2,7 @@ package org.fulcrum.runtime.node.membership;
 
 import java.util.List;
 import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 
 /**

@@ -3,7 +3,7 @@ package org.fulcrum.runtime.node.membership;
 import java.util.List;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.platform.NodeReading;
 
 /** The report of an observer. The report only shows that the observer is a member of the cluster. */

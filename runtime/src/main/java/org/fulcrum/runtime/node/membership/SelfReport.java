@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node.membership;
 
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 
 /** Builds the reports that this member sends about itself. Called by one thread at a time. */
 public interface SelfReport {

@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.node.membership;
 
 import java.util.function.UnaryOperator;
-import org.fulcrum.runtime.cluster.NodeReport;
-import org.fulcrum.runtime.cluster.ProcessCommand;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 

@@ -8,7 +8,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Release;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.platform.NodeReading;

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node.operator;
 
-import org.fulcrum.runtime.move.ProcessStatus;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

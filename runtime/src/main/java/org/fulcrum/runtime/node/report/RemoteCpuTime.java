@@ -1,13 +1,13 @@
 package org.fulcrum.runtime.node.report;
 
-import org.fulcrum.runtime.move.ProcessStatus;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.cluster.GuestReport;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.GuestReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.move.Engine;
 

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node.report;
 
-import org.fulcrum.runtime.move.ProcessStatus;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Recommendation;
-import org.fulcrum.runtime.cluster.GuestReport;
-import org.fulcrum.runtime.cluster.HomeReport;
-import org.fulcrum.runtime.cluster.NodeReport;
+import org.fulcrum.runtime.cluster.message.GuestReport;
+import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.membership.SelfReport;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.guest.CallTotals;
+import org.fulcrum.runtime.guest.pending.CallTotals;
 import org.fulcrum.runtime.linux.measure.RecentRate;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.membership.Heartbeat;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.move.WithheldCpuVariable;
+import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 
 /**
  * Builds the variable that keeps NumPy from using certain processor features. NumPy warns of each name that it does not

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.CpuFeature;
 import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.move.WithheldCpuVariable;
+import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 
 /**
  * Builds environment variables that keep a program from using certain processor features. The libraries glibc,

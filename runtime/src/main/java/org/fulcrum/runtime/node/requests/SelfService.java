@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node.requests;
 
-import org.fulcrum.runtime.move.ProcessStatus;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -17,9 +17,9 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.cluster.HomeReport;
-import org.fulcrum.runtime.linux.PeerCredentials;
-import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.linux.net.PeerCredentials;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.access.Operation;

@@ -15,7 +15,7 @@ import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.linux.LocalDatagram;
+import org.fulcrum.runtime.linux.net.LocalDatagram;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node.service;
 
-import org.fulcrum.runtime.linux.LocalDatagram;
+import org.fulcrum.runtime.linux.net.LocalDatagram;
 
 /** Reports the state of the node to systemd (sd_notify(3)). Does nothing if the node is no service. */
 public final class ServiceState {

@@ -3,7 +3,7 @@ package org.fulcrum.runtime.node.socket;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.linux.PeerCredentials;
+import org.fulcrum.runtime.linux.net.PeerCredentials;
 
 /** Handles the requests of local callers. Called by one thread per connection. */
 @FunctionalInterface

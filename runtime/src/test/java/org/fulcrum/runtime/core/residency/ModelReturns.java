@@ -3,7 +3,7 @@ package org.fulcrum.runtime.core.residency;
 import org.fulcrum.runtime.core.residency.Takeover.Entry;
 import org.fulcrum.runtime.core.residency.World.Original;
 
-/** The steps that only {@code move/Homecoming} and {@code move/Recovery} have. */
+/** The steps that only {@code move/steps/Homecoming} and {@code move/steps/Recovery} have. */
 final class ModelReturns {
     private static final int ATTEMPTS = 3;
 

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.fulcrum.runtime.linux.ThreadTimes;
+import org.fulcrum.runtime.linux.proc.ThreadTimes;
 import org.fulcrum.runtime.platform.ProcessReading;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

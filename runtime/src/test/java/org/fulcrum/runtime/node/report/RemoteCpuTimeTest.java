@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node.report;
 
-import org.fulcrum.runtime.move.ProcessStatus;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
@@ -10,9 +10,9 @@ import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.cluster.GuestReport;
-import org.fulcrum.runtime.cluster.NodeReport;
-import org.fulcrum.runtime.cluster.Reports;
+import org.fulcrum.runtime.cluster.message.GuestReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.move.Engine;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.guest.CallTotals;
+import org.fulcrum.runtime.guest.pending.CallTotals;
 import org.fulcrum.runtime.move.Engine;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.linux.ProcFs;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.junit.jupiter.api.Test;
 
 /** Environment variables that keep a program from using certain processor features. */

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.linux.PeerCredentials;
+import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.node.Await;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

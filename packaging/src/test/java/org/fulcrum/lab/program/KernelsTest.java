@@ -1,0 +1,155 @@
+package org.fulcrum.lab.program;
+
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.ProgramRun;
+import org.fulcrum.lab.Programs;
+import org.fulcrum.lab.Waits;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.linux.proc.ProcStat;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.TestRun;
+import org.fulcrum.testing.ToleratesLoad;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Tests nodes that pretend to have older kernels. Nodes n1 and n2 act like Linux 6.1, and n2 also has another vdso.
+ * Node n3 acts like Linux 5.14. To move programs to a real other kernel, use {@code ./fulcrum lab chaos --vm}.
+ */
+@ToleratesLoad
+@Tag("lab")
+@Tag("runtime.platform")
+@Tag("runtime.linux")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class KernelsTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** CPU time after which a program has loaded its libraries, in ticks of 10 ms. */
+    private static final long LOADED_TICKS = 5;
+
+    private final Lab lab = Lab.up(
+            "t-kernels",
+            3,
+            Map.of(),
+            List.of(
+                    "n1: kernel.hide=pagemap-scan sync-wake-up timer-numbers mseal free-locked",
+                    "n2: kernel.hide=pagemap-scan sync-wake-up vdso timer-numbers mseal listener-end",
+                    "n3: kernel.hide=pagemap-scan sync-wake-up wait-killable"));
+    private final LabNode home = LabNode.of(lab, "n1");
+
+    @BeforeAll
+    void compile() throws IOException {
+        for (String name : programs()) {
+            Programs.compile(home, name);
+        }
+    }
+
+    @AfterAll
+    void down() {
+        lab.close();
+    }
+
+    static List<String> programs() {
+        return TestRun.quickOrFull(List.of("reserve"), List.of("reserve", "owners", "threads"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("programs")
+    void programsMoveBetweenDifferentKernels(String name) {
+        String script = "$UNTIL | $START ../" + name;
+        ProgramRun.Outcome expected =
+                new ProgramRun(lab, home, name + "-alone", script, ProgramRun.Start.UNMANAGED).finish();
+        ProgramRun run = new ProgramRun(lab, home, name + "-moved", script, ProgramRun.Start.ADOPT);
+        int pid = run.pid(TIMEOUT);
+        // A program that moves while it loads its libraries returns home. The move home would then be refused.
+        Waits.until("the program is loaded", TIMEOUT, () -> cpuTicks(pid) >= LOADED_TICKS);
+        for (String node : List.of("n2", "n3", "home", "n3")) {
+            JsonObject moved = home.migrate(pid, node);
+            assertTrue(moved.get("ok").getAsBoolean(), () -> node + ": " + moved);
+        }
+        ProgramRun.Outcome actual = run.finish();
+        assertEquals("", actual.differenceFrom(expected).orElse(""));
+    }
+
+    private long cpuTicks(int pid) {
+        String stat = KernelFiles.read(home.file("/proc/" + pid + "/stat"));
+        return ProcStat.parse(stat).map(ProcStat::cpuTicks).orElse(0L);
+    }
+
+    @SecondTier
+    @Test
+    void explainNamesMissingFeaturesOfBothNodes() {
+        ProgramRun run = new ProgramRun(lab, home, "explained", "$UNTIL | $START cat", ProgramRun.Start.RUN);
+        int pid = run.pid(TIMEOUT);
+        String explanation =
+                lab.fulcrum("n1", "explain", Integer.toString(pid), "n3").text();
+        assertTrue(explanation.contains("note kernel: the kernel of n3 lacks wait-killable (Linux 5.19)"), explanation);
+        assertTrue(explanation.contains("note kernel: the kernel of n1 lacks pagemap-scan (Linux 6.7)"), explanation);
+
+        assertEquals(0, run.finish().status());
+    }
+
+    /** If the real kernel lacks mseal(2) too, the program has no seals, and must move. */
+    @SecondTier
+    @Test
+    void programWithSealedMemoryDoesNotMoveToNodeWithoutMseal() throws IOException {
+        Process program = lab.startCommand("n1", "fulcrum", "run", "--no-auto", "--", "/usr/bin/python3", "-c", """
+                import ctypes, mmap, os, sys
+                page = mmap.mmap(-1, mmap.PAGESIZE, mmap.MAP_PRIVATE)
+                address = ctypes.byref(ctypes.c_char.from_buffer(page))
+                failed = ctypes.CDLL(None).syscall(462, address, ctypes.c_long(mmap.PAGESIZE), ctypes.c_long(0))
+                print(os.getpid(), "unsealed" if failed else "sealed", flush=True)
+                print(sys.stdin.readline(), end="", flush=True)
+                """);
+        try {
+            String[] words = program.inputReader().readLine().split(" ", -1);
+            boolean isSealed = words[1].equals("sealed");
+            JsonObject answer = home.migrate(Integer.parseInt(words[0]), "n2");
+            assertEquals(!isSealed, answer.get("ok").getAsBoolean(), answer::toString);
+            assertEquals(isSealed, answer.toString().contains("the program has sealed memory"), answer::toString);
+            program.outputWriter().append("still running\n").flush();
+            assertEquals("still running", program.inputReader().readLine());
+        } finally {
+            program.destroy();
+        }
+    }
+
+    @SecondTier
+    @Test
+    void nodeDoesNotStartWithoutARequiredKernelFeature() throws IOException {
+        Files.writeString(home.file("/tmp/old.properties"), """
+                node.name=old
+                bind.address=127.0.0.1
+                cluster.key=%s/n1/cluster.key
+                cluster.port=0
+                stream.port=0
+                run.directory=/tmp/old
+                kernel.hide=pidfd-getfd
+                """.formatted(lab.stateDirectory()));
+        Lab.CommandResult result = lab.exec("n1", TIMEOUT, "fulcrum", "node", "--config", "/tmp/old.properties");
+        assertEquals(1, result.status());
+        assertTrue(
+                result.errors().contains("fulcrum: cannot start the node: this kernel lacks pidfd-getfd (Linux 5.6)"),
+                result.errors());
+
+        Lab.CommandResult check = lab.exec("n1", "fulcrum", "node", "--check", "--config", "/tmp/old.properties");
+        assertEquals(78, check.status());
+        assertTrue(check.text().contains("NO, the node cannot start:   pidfd-getfd"), check.text());
+        assertTrue(check.text().contains("yes  pagemap-scan"), check.text());
+    }
+}

@@ -1,0 +1,99 @@
+package org.fulcrum.runtime.cluster.codec;
+
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.ProcessCommand;
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.List;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Role;
+
+/** Layouts of a request's caller, and of the messages about keys and command lines. */
+final class AccessLayouts {
+    private static final List<Role> ROLES = List.of(Role.VIEWER, Role.OWNER, Role.OPERATOR, Role.ADMIN);
+    private static final int MIN_COMMAND_BYTES = 10;
+    private static final int MIN_KEY_BYTES = 6;
+    private static final int MAX_NAME_CHARS = 255;
+
+    private AccessLayouts() {}
+
+    static void caller(Output out, Caller caller) {
+        WireFields.text(out, caller.name());
+        WireFields.constant(out, ROLES, caller.role());
+        WireFields.text(out, caller.node());
+        out.writeInt(caller.uid());
+    }
+
+    static Caller caller(Input in) {
+        return new Caller(name(in), WireFields.constant(in, ROLES), name(in), in.readInt());
+    }
+
+    private static String name(Input in) {
+        String name = WireFields.text(in);
+        if (name.length() > MAX_NAME_CHARS) {
+            throw new KryoException("a name has " + name.length() + " characters, max is " + MAX_NAME_CHARS);
+        }
+        return name;
+    }
+
+    static MessageLayout<ControlMessage.KeysQuestion> keysQuestion() {
+        return new MessageLayout<>(
+                1, (out, m) -> out.writeLong(m.id()), in -> new ControlMessage.KeysQuestion(in.readLong()));
+    }
+
+    static MessageLayout<ControlMessage.KeysAnswer> keysAnswer() {
+        return new MessageLayout<>(
+                1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    WireFields.text(out, m.fingerprint());
+                },
+                in -> new ControlMessage.KeysAnswer(in.readLong(), WireFields.text(in)));
+    }
+
+    static MessageLayout<ControlMessage.ForbidPlanQuestion> forbidPlanQuestion() {
+        return new MessageLayout<>(
+                1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    WireFields.text(out, m.name());
+                },
+                in -> new ControlMessage.ForbidPlanQuestion(in.readLong(), name(in)));
+    }
+
+    static MessageLayout<ControlMessage.ForbidPlanAnswer> forbidPlanAnswer() {
+        return new MessageLayout<>(
+                1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    WireFields.list(out, m.programs(), WireParts::key);
+                },
+                in -> new ControlMessage.ForbidPlanAnswer(
+                        in.readLong(), WireFields.list(in, MIN_KEY_BYTES, WireParts::key)));
+    }
+
+    static MessageLayout<ControlMessage.CommandsQuestion> commandsQuestion() {
+        return new MessageLayout<>(
+                1, (out, m) -> out.writeLong(m.id()), in -> new ControlMessage.CommandsQuestion(in.readLong()));
+    }
+
+    static MessageLayout<ControlMessage.CommandsAnswer> commandsAnswer() {
+        return new MessageLayout<>(
+                1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    WireFields.list(out, m.commands(), (o, command) -> {
+                        o.writeInt(command.pid());
+                        o.writeInt(command.uid());
+                        WireFields.text(o, command.line());
+                    });
+                },
+                in -> new ControlMessage.CommandsAnswer(
+                        in.readLong(),
+                        WireFields.list(
+                                in,
+                                MIN_COMMAND_BYTES,
+                                i -> new ProcessCommand(i.readInt(), i.readInt(), WireFields.text(i)))));
+    }
+}

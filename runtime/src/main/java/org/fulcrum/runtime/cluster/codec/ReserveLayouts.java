@@ -1,0 +1,105 @@
+package org.fulcrum.runtime.cluster.codec;
+
+import org.fulcrum.runtime.cluster.message.ProtocolOffer;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.Optional;
+import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.cluster.message.ControlMessage.ReserveAnswer;
+import org.fulcrum.runtime.cluster.message.ControlMessage.ReserveQuestion;
+import org.fulcrum.runtime.move.rules.Reservation;
+
+/** Layouts of the request for a place and of its answer. Without an offer, both have the layout of release 0.1. */
+final class ReserveLayouts {
+    private static final int MIN_TEXT_BYTES = 2;
+    private static final int QUESTION_VERSION = 5;
+    private static final int ANSWER_VERSION = 2;
+
+    private ReserveLayouts() {}
+
+    static MessageLayout<ReserveQuestion> question() {
+        return new MessageLayout<>(
+                QUESTION_VERSION - 1,
+                QUESTION_VERSION,
+                m -> m.offer().isPresent() ? QUESTION_VERSION : QUESTION_VERSION - 1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    request(out, m.request());
+                    m.offer().ifPresent(offer -> offer(out, offer));
+                },
+                (in, version) -> new ReserveQuestion(
+                        in.readLong(),
+                        request(in),
+                        version == QUESTION_VERSION ? Optional.of(offer(in)) : Optional.empty()));
+    }
+
+    static MessageLayout<ReserveAnswer> answer() {
+        return new MessageLayout<>(
+                ANSWER_VERSION - 1,
+                ANSWER_VERSION,
+                m -> m.offer().isPresent() ? ANSWER_VERSION : ANSWER_VERSION - 1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    reply(out, m.reply());
+                    m.offer().ifPresent(offer -> offer(out, offer));
+                },
+                (in, version) -> new ReserveAnswer(
+                        in.readLong(),
+                        reply(in),
+                        version == ANSWER_VERSION ? Optional.of(offer(in)) : Optional.empty()));
+    }
+
+    private static void offer(Output out, ProtocolOffer offer) {
+        out.writeByte(offer.release().major());
+        out.writeByte(offer.release().minor());
+        out.writeByte(offer.release().minProtocol());
+        out.writeByte(offer.release().maxProtocol());
+        WireFields.list(out, offer.features(), WireFields::text);
+        WireFields.list(out, offer.required(), WireFields::text);
+    }
+
+    private static ProtocolOffer offer(Input in) {
+        return new ProtocolOffer(
+                new NodeRelease(
+                        in.readByteUnsigned(), in.readByteUnsigned(), in.readByteUnsigned(), in.readByteUnsigned()),
+                WireFields.list(in, MIN_TEXT_BYTES, WireFields::text),
+                WireFields.list(in, MIN_TEXT_BYTES, WireFields::text));
+    }
+
+    private static void request(Output out, Reservation.Request r) {
+        WireParts.key(out, r.process());
+        out.writeLong(r.moveId());
+        out.writeLong(r.bytes());
+        out.writeInt(r.uid());
+        WireFields.list(out, r.cpu().needs(), WireFields::text);
+        WireFields.list(out, r.cpu().withheld(), WireFields::text);
+        out.writeBoolean(r.cpu().mismatchAllowed());
+        WireFields.optional(out, r.motive(), WireParts::motive);
+        WireFields.text(out, r.site());
+    }
+
+    private static Reservation.Request request(Input in) {
+        return new Reservation.Request(
+                WireParts.key(in),
+                in.readLong(),
+                in.readLong(),
+                in.readInt(),
+                new Reservation.Cpu(
+                        WireFields.list(in, MIN_TEXT_BYTES, WireFields::text),
+                        WireFields.list(in, MIN_TEXT_BYTES, WireFields::text),
+                        in.readBoolean()),
+                WireFields.optional(in, WireParts::motive),
+                WireFields.text(in));
+    }
+
+    private static void reply(Output out, Reservation.Reply r) {
+        WireParts.reasons(out, r.reasons());
+        WireFields.text(out, r.host());
+        out.writeInt(r.port());
+        WireFields.text(out, r.token());
+    }
+
+    private static Reservation.Reply reply(Input in) {
+        return new Reservation.Reply(WireParts.reasons(in), WireFields.text(in), in.readInt(), WireFields.text(in));
+    }
+}

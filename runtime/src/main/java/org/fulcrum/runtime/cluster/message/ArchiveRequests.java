@@ -1,0 +1,27 @@
+package org.fulcrum.runtime.cluster.message;
+
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.security.Caller;
+
+/** Answers questions about the past, and records orders. The methods run on virtual threads and may block. */
+public interface ArchiveRequests {
+
+    /** The parts of a node's archive. The order is part of the wire format. */
+    enum Part {
+        LOSSES,
+        EVENTS,
+        NODE_SAMPLES,
+        CLUSTER_SAMPLES,
+        SNAPSHOT
+    }
+
+    /** Returns one page of what a caller may see. */
+    ControlMessage.ArchiveAnswer read(ControlMessage.ArchiveQuestion question, Caller caller) throws OperatorException;
+
+    /** Dismisses the death of a node, and returns the dismissed loss. */
+    ControlMessage.ArchiveAnswer dismiss(ControlMessage.DismissQuestion question, Caller caller)
+            throws OperatorException;
+
+    /** Receives each permitted request other than a move, with its answer. */
+    void requestEnded(Request request, ControlMessage.Answer answer);
+}

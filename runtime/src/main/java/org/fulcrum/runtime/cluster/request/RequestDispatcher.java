@@ -1,0 +1,203 @@
+package org.fulcrum.runtime.cluster.request;
+
+import org.fulcrum.runtime.cluster.message.ArchiveRequests;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.message.ProcessCommand;
+import org.fulcrum.runtime.cluster.message.ProtocolOffer;
+import org.fulcrum.runtime.cluster.message.Request;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.mailbox.MailboxLocation;
+import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.move.rules.Peers;
+import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks requests, passes them to the {@link PeerRequestHandler}, and audits them. Each request has its own virtual
+ * thread.
+ */
+final class RequestDispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
+
+    private final Credentials credentials;
+    private final PeerRequestHandler handler;
+    private final PolicyOrders policy;
+    private final ArchiveRequests archive;
+    private final AccessControl access;
+    private final Peers peers;
+    private final MemberDirectory directory;
+    private final PeerRights rights;
+    private final int clusterPort;
+    private final Semaphore permits = new Semaphore(OpenQuestions.MAX_QUESTIONS);
+
+    RequestDispatcher(
+            Credentials credentials,
+            PeerRequestHandler handler,
+            PolicyOrders policy,
+            ArchiveRequests archive,
+            AccessControl access,
+            Peers peers,
+            MemberDirectory directory,
+            int clusterPort) {
+        this.credentials = credentials;
+        this.handler = handler;
+        this.policy = policy;
+        this.archive = archive;
+        this.access = access;
+        this.peers = peers;
+        this.directory = directory;
+        this.clusterPort = clusterPort;
+        this.rights = new PeerRights(credentials, directory, handler);
+    }
+
+    /** Answers the request of another member. At most 256 such requests run at a time, not counting accepted moves. */
+    void dispatch(Identity peer, String address, Request claimed, Consumer<ControlMessage.Answer> reply) {
+        if (!permits.tryAcquire()) {
+            String text = "this node already answers " + OpenQuestions.MAX_QUESTIONS + " questions; try again later";
+            reply.accept(new ControlMessage.ErrorAnswer(claimed.question().id(), "busy", text));
+            return;
+        }
+        Thread.ofVirtual().name("answering").start(() -> {
+            try {
+                answer(peer, address, new Request(access.verify(peer, claimed.caller()), claimed.question()), reply);
+            } finally {
+                permits.release();
+            }
+        });
+    }
+
+    /** Answers the request of a local user, and returns the final answer. */
+    CompletableFuture<ControlMessage.Answer> dispatchLocal(Request request) {
+        CompletableFuture<ControlMessage.Answer> result = new CompletableFuture<>();
+        Thread.ofVirtual()
+                .name("answering")
+                .start(() -> answer(credentials.self(), "localhost", request, answer -> {
+                    if (!(answer instanceof ControlMessage.MoveAccepted)) {
+                        result.complete(answer);
+                    }
+                }));
+        return result;
+    }
+
+    private void answer(Identity peer, String address, Request request, Consumer<ControlMessage.Answer> reply) {
+        String self = credentials.self().name();
+        long id = request.question().id();
+        Consumer<ControlMessage.Answer> finish = answer -> {
+            access.audit(peer, self, request, answer);
+            reply.accept(answer);
+        };
+        try {
+            rights.check(peer, request.question());
+            access.check(self, request);
+            if (request.question() instanceof ControlMessage.MoveQuestion q) {
+                var ended = handler.move(q.pid(), Destination.parse(q.destination()), q.order(), request.caller());
+                reply.accept(new ControlMessage.MoveAccepted(id));
+                CompletableFuture<?> unusedReply = ended.whenComplete((result, failed) -> finish.accept(
+                        failed == null
+                                ? new ControlMessage.MoveEnded(id, result)
+                                : new ControlMessage.ErrorAnswer(id, "internal", failed.toString())));
+            } else {
+                finish.accept(carryOutAndRecord(peer, address, request));
+            }
+        } catch (OperatorException refused) {
+            finish.accept(ControlMessage.ErrorAnswer.of(id, refused));
+        } catch (RuntimeException failed) {
+            LOG.error(LogEvent.INTERNAL_ERROR, "could not answer {}", request, failed);
+            finish.accept(new ControlMessage.ErrorAnswer(id, "internal", failed.toString()));
+        }
+    }
+
+    private ControlMessage.Answer carryOutAndRecord(Identity peer, String address, Request request) {
+        ControlMessage.Answer answer;
+        try {
+            answer = carryOut(peer, address, request.question(), request.caller());
+        } catch (OperatorException refused) {
+            answer = ControlMessage.ErrorAnswer.of(request.question().id(), refused);
+        }
+        archive.requestEnded(request, answer);
+        return answer;
+    }
+
+    private ControlMessage.Answer carryOut(
+            Identity peer, String address, ControlMessage.Question question, Caller caller) throws OperatorException {
+        long id = question.id();
+        return switch (question) {
+            case ControlMessage.ExplainQuestion q ->
+                new ControlMessage.ExplainAnswer(
+                        id, handler.explain(q.pid(), q.destination().map(Destination::parse), caller));
+            case ControlMessage.TermsQuestion q ->
+                new ControlMessage.TermsAnswer(id, handler.changeTerms(q.pid(), q.change(), caller));
+            case ControlMessage.AvailabilityQuestion q ->
+                new ControlMessage.AvailabilityAnswer(id, handler.changeAvailability(q.order(), q.reason(), caller));
+            case ControlMessage.PlanQuestion q -> new ControlMessage.PlanAnswer(id, handler.planDrain(caller));
+            case ControlMessage.CommandsQuestion q -> new ControlMessage.CommandsAnswer(id, handler.commands(caller));
+            case ControlMessage.ListsQuestion q ->
+                new ControlMessage.ListsAnswer(id, handler.ownReport().withCommands(ProcessCommand::withoutArguments));
+            case ControlMessage.ForbidPlanQuestion q ->
+                new ControlMessage.ForbidPlanAnswer(id, handler.programsEndedWith(q.name()));
+            case ControlMessage.KeysQuestion q -> new ControlMessage.KeysAnswer(id, credentials.fingerprint());
+            case ControlMessage.CheckupQuestion q ->
+                new ControlMessage.CheckupAnswer(
+                        id, Checkups.answer(q, address, credentials.fingerprint(), clusterPort));
+            case ControlMessage.PolicyQuestion q ->
+                new ControlMessage.PolicyAnswer(id, policy.change(q.changes(), caller));
+            case ControlMessage.SiteQuestion q ->
+                new ControlMessage.PolicyAnswer(id, policy.orderSite(q.site(), q.order(), caller));
+            case ControlMessage.ForbidQuestion q ->
+                new ControlMessage.PolicyAnswer(id, policy.forbid(q.name(), q.forbidden(), caller));
+            case ControlMessage.ReserveQuestion q -> reserve(peer, q);
+            case ControlMessage.JobQuestion q -> new ControlMessage.JobAnswer(id, handler.admitJob(q.owner(), peer));
+            case ControlMessage.FilesQuestion q ->
+                new ControlMessage.FilesAnswer(id, handler.compareFiles(q.user(), q.files()));
+            case ControlMessage.MailQuestion q -> new ControlMessage.MailAnswer(id, findMailbox(peer, q.query()));
+
+            case ControlMessage.ArchiveQuestion q -> archive.read(q, caller);
+            case ControlMessage.DismissQuestion q -> archive.dismiss(q, caller);
+            case ControlMessage.MoveQuestion q -> throw new IllegalArgumentException("a move has two answers");
+        };
+    }
+
+    /** Reserves a place only for a home node that fits this node. */
+    private ControlMessage.Answer reserve(Identity home, ControlMessage.ReserveQuestion question)
+            throws OperatorException {
+        ProtocolOffer offer = question.offer().orElse(ProtocolOffer.V0_1);
+        Optional<String> mismatch =
+                offer.mismatch(home.name(), credentials.self().name(), ProtocolOffer.CURRENT);
+        Reservation.Reply reply = mismatch.isPresent()
+                ? Reservation.Reply.otherRelease(mismatch.get())
+                : handler.reserve(question.request());
+        return new ControlMessage.ReserveAnswer(
+                question.id(), reply, question.offer().map(received -> ProtocolOffer.CURRENT));
+    }
+
+    /** Returns the site of a node if that is another site; empty for a node of the local site. */
+    private Optional<String> siteOf(String node) {
+        return directory.address(node).flatMap(directory::otherSite);
+    }
+
+    /**
+     * Returns where a mailbox is. A node answers questions about its guest from the guest's home node, but not from a
+     * third site. If the asking member and the mailbox's node belong to two different other sites, this node therefore
+     * asks the mailbox's node on behalf of the asking member.
+     */
+    private MailboxLocation findMailbox(Identity peer, MailboxQuery query) throws OperatorException {
+        Optional<String> askingSite = Optional.of(peer.site())
+                .filter(site -> !site.equals(credentials.self().site()));
+        MailboxLocation location = handler.findMailbox(query);
+        Optional<String> mailboxSite = siteOf(location.node());
+        return askingSite.isPresent() && mailboxSite.isPresent() && !mailboxSite.equals(askingSite)
+                ? peers.locateMailbox(location.node(), query)
+                : location;
+    }
+}

@@ -1,0 +1,239 @@
+package org.fulcrum.runtime.guest.link;
+
+import org.fulcrum.runtime.guest.marshal.CallMarshal;
+import org.fulcrum.runtime.guest.marshal.LargeTransfer;
+import org.fulcrum.runtime.guest.pending.PendingCall;
+import org.fulcrum.runtime.wire.StreamServer;
+import java.io.IOException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.core.residency.HostedBody;
+import org.fulcrum.runtime.linux.sys.ActiveTimeouts;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.security.PeerWatches;
+import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.ImageCodec;
+import org.fulcrum.runtime.wire.Wire;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connection of a body to its home node. The connection uses one stream until the stream breaks. If the body is running
+ * then, a restarted runtime of the home node can open a new stream. Calls made in the meantime wait. Thread-safe.
+ */
+public final class HomeLine {
+    private static final Logger LOG = LoggerFactory.getLogger(HomeLine.class);
+
+    private static final long FIRST_CONNECTION = 0;
+
+    private final LinkedBody guest;
+    private final HostedBody residency;
+    private final StreamServer server;
+    private final HomeRequests requests = new HomeRequests(cause -> trySend(Frames.NEED_HOME, 0, Wire.text(cause)));
+    private final String token;
+    private volatile FrameStream stream;
+    private volatile StreamReader reader;
+
+    /** Creates the connection with its first stream. */
+    public HomeLine(LinkedBody guest, HostedBody residency, StreamServer server, FrameStream first) {
+        this.guest = guest;
+        this.residency = residency;
+        this.server = server;
+        stream = first;
+        reader = reader(first, FIRST_CONNECTION);
+        token = server.issueReattachToken(server.holderAt(first), this::reattach);
+    }
+
+    private StreamReader reader(FrameStream source, long connectionNumber) {
+        source.limit(ImageCodec.MAX_BYTES);
+        return new StreamReader(source, () -> guest.handleFrame(source, connectionNumber));
+    }
+
+    /** Returns the current stream, or the last one if the home node is not connected. */
+    public FrameStream stream() {
+        return stream;
+    }
+
+    /** Returns the token with which a restarted home node can reconnect. */
+    public String token() {
+        return token;
+    }
+
+    /** Returns the reader of the current stream. */
+    public StreamReader reader() {
+        return reader;
+    }
+
+    /** Returns the requests to take the program back. */
+    public HomeRequests requests() {
+        return requests;
+    }
+
+    /** Reads the first stream until it ends. */
+    public void serve() {
+        read(stream, reader, FIRST_CONNECTION);
+    }
+
+    private void read(FrameStream source, StreamReader sourceReader, long connectionNumber) {
+        String cause = "the home node closed the connection";
+        try {
+            sourceReader.run();
+        } catch (IOException e) {
+            cause = String.valueOf(e.getMessage());
+        } catch (RuntimeException | Error e) {
+            LOG.warn(
+                    LogEvent.INTERNAL_ERROR,
+                    "handling a frame of guest {} failed, closing its connection",
+                    guest.key(),
+                    e);
+            cause = String.valueOf(e.getMessage());
+        } finally {
+            source.close();
+        }
+        switch (residency.lineBroke(connectionNumber)) {
+            case END -> guest.close();
+            case WAIT -> {
+                LOG.warn(
+                        LogEvent.HOME_DISCONNECTED,
+                        "guest {} lost its home node: {}; waiting up to {} s for a reconnect",
+                        guest.key(),
+                        cause,
+                        ActiveTimeouts.get().reconnect().toSeconds());
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("reconnect timeout " + guest.key())
+                        .start(() -> awaitReconnect(source, connectionNumber));
+            }
+            case NOTHING -> {}
+        }
+    }
+
+    /** Waits until the timeout expires. A forbidden home node cannot reconnect, so its body ends at once. */
+    private void awaitReconnect(FrameStream lost, long lostConnection) {
+        CountDownLatch forbidden = new CountDownLatch(1);
+        try (PeerWatches.Watch _ = server.whenForbidden(lost, forbidden::countDown)) {
+            if (forbidden.await(ActiveTimeouts.get().reconnect().toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn(
+                        LogEvent.HOME_DISCONNECTED,
+                        "the home node of guest {} is forbidden, not waiting any longer",
+                        guest.key());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        guest.reconnectTimedOut(lostConnection);
+    }
+
+    /** Accepts a new stream from the restarted home node and reads it. Runs on the new stream's thread. */
+    private void reattach(FrameStream newStream) throws IOException {
+        long connectionNumber = newStream.sequence();
+        StreamReader newReader = replaceStream(newStream, connectionNumber);
+        LOG.info(LogEvent.HOME_RECONNECTED, "home node of guest {} reconnected", guest.key());
+        guest.resendAfterReconnect();
+        read(newStream, newReader, connectionNumber);
+    }
+
+    /**
+     * Replaces the current stream. If two new streams arrive at the same time, the stream with the higher number
+     * remains.
+     */
+    private synchronized StreamReader replaceStream(FrameStream newStream, long connectionNumber) throws IOException {
+        if (!residency.reattach(connectionNumber)) {
+            throw new IOException("the body has ended, or its home node has a newer connection to it");
+        }
+        FrameStream oldStream = stream;
+        StreamReader oldReader = reader;
+        StreamReader newReader = reader(newStream, connectionNumber);
+        try {
+            newStream.send(
+                    Frames.REATTACHED,
+                    0,
+                    Wire.reattached(new Wire.Reattached(residency.isFrozen(), NodeRelease.CURRENT.maxProtocol())));
+        } catch (IOException e) {
+            // The reader of this stream gets the same error.
+            LOG.debug("no REATTACHED sent for guest {}: {}", guest.key(), e.getMessage());
+        }
+        reader = newReader;
+        stream = newStream;
+        oldStream.cut();
+        oldReader.end();
+        return newReader;
+    }
+
+    /** Sends a frame. */
+    void send(int type, long sequence, byte[] payload) throws IOException {
+        stream.send(type, sequence, payload);
+    }
+
+    /**
+     * Sends a frame and ignores errors. A lost frame is repeated after the home node has reconnected, or is no longer
+     * needed then.
+     */
+    public void trySend(int type, long sequence, byte[] payload) {
+        try {
+            send(type, sequence, payload);
+        } catch (IOException e) {
+            LOG.debug("frame of guest {} not sent to its home node: {}", guest.key(), e.getMessage());
+        }
+    }
+
+    /**
+     * Asks the home node to cancel the call of a thread.
+     *
+     * @param tid tid of the thread on the home node
+     */
+    public void cancelCall(int tid) {
+        trySend(Frames.CANCEL, tid, new byte[0]);
+    }
+
+    /**
+     * Asks the home node to create a mirror for a new thread.
+     *
+     * @param parent tid, on the home node, of the thread that creates the new thread
+     */
+    public void requestMirror(int parent) {
+        trySend(Frames.NEED_MIRROR, parent, new byte[0]);
+    }
+
+    /** Informs the home node that a mirror is not needed. */
+    public void dropMirror(int tid) {
+        trySend(Frames.DROP_MIRROR, tid, new byte[0]);
+    }
+
+    /** Sends a call. If the home node is not connected, the call is sent after the home node has reconnected. */
+    public void sendCall(long sequence, NativeMemory frame, int length) throws IOException {
+        try {
+            stream.send(Frames.CALL, sequence, frame, length);
+        } catch (IOException e) {
+            if (!residency.isComplete()) {
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Sends a pending call again after a reconnect. The home node knows whether it has already received or executed the
+     * call.
+     */
+    public void resendCall(long sequence, PendingCall call, CallMarshal marshal) throws IOException {
+        LargeTransfer transfer = call.largeTransfer();
+        if (transfer != null && transfer.hasProgress()) {
+            sendCall(sequence, transfer.frame().memory(), transfer.frame().length());
+            return;
+        }
+        long length = marshal.build(call.homeTid(), call.nr(), call.rule(), call.arguments());
+        if (length > 0) {
+            sendCall(sequence, marshal.frame().memory(), (int) length);
+        }
+    }
+
+    /** Closes the connection. The home node cannot reconnect afterwards. */
+    public synchronized void close() {
+        server.revokeToken(token);
+        stream.cut();
+        reader.end();
+    }
+}

@@ -1,0 +1,85 @@
+package org.fulcrum.runtime.guest.link;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests of a guest to return to its home node, and the delay before each request. A request that has failed will
+ * usually fail again, and each attempt stops the program. So the delay doubles after each failure. Thread-safe.
+ */
+public final class HomeRequests {
+    static final long FIRST_DELAY_MILLIS = 20;
+    static final long MAX_DELAY_MILLIS = 10_000;
+
+    /** Age after which a failure no longer delays requests, in nanoseconds. */
+    static final long FAILURE_LIFETIME_NANOS = 60_000_000_000L;
+
+    private final Consumer<String> sender;
+    private @Nullable String lastReason;
+    private int failures;
+    private long lastFailureNanos;
+
+    /**
+     * Creates the requests of a guest.
+     *
+     * @param sender sends a request with its reason to the home node
+     */
+    HomeRequests(Consumer<String> sender) {
+        this.sender = sender;
+    }
+
+    /**
+     * Requests the return of the program, after the current delay.
+     *
+     * @param reason reason of the request
+     */
+    public void request(String reason) {
+        long delay;
+        synchronized (this) {
+            lastReason = reason;
+            delay = delayMillis(System.nanoTime());
+        }
+        if (delay == 0) {
+            sender.accept(reason);
+        } else {
+            CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS).execute(() -> sender.accept(reason));
+        }
+    }
+
+    /** Repeats the last request, because the home node may not have received it. */
+    public void repeat() {
+        String reason;
+        synchronized (this) {
+            reason = lastReason;
+        }
+        if (reason != null) {
+            request(reason);
+        }
+    }
+
+    /**
+     * Notes that the program resumes on this node. If the program had requested its return, the request counts as
+     * failed.
+     */
+    public synchronized void noteFailure(long nowNanos) {
+        if (lastReason == null) {
+            return;
+        }
+        failures = noRecentFailure(nowNanos) ? 1 : failures + 1;
+        lastFailureNanos = nowNanos;
+    }
+
+    /** Returns the delay before the next request, in milliseconds. */
+    synchronized long delayMillis(long nowNanos) {
+        if (noRecentFailure(nowNanos)) {
+            return 0;
+        }
+        return Math.min(MAX_DELAY_MILLIS, FIRST_DELAY_MILLIS << Math.min(failures - 1, Integer.SIZE / 2));
+    }
+
+    private boolean noRecentFailure(long nowNanos) {
+        return failures == 0 || nowNanos - lastFailureNanos > FAILURE_LIFETIME_NANOS;
+    }
+}

@@ -1,0 +1,89 @@
+package org.fulcrum.runtime.linux.memory;
+
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_POPULATE_WRITE;
+import static org.fulcrum.runtime.abi.Prctl.PR_GET_THP_DISABLE;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_THP_DISABLE;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
+import org.fulcrum.runtime.platform.Vma;
+import org.fulcrum.runtime.platform.VmaFlag;
+
+/**
+ * Keeps a move from multiplying the memory of a sparse heap. Where transparent huge pages are allowed, the first page
+ * that arrives in a block of 2 MiB makes the kernel fill the whole block. A block that already has a small page gets
+ * only small pages. Confined to the tracer thread.
+ */
+public final class HugePages {
+
+
+    private static final Path SETTING = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+
+    /** Number of pages per batch. Each batch restores the setting of the process, even if the runtime dies. */
+    private static final int PAGES_PER_BATCH = ParasiteLayout.MAX_STEPS - 2;
+
+    private HugePages() {}
+
+    /** Turns transparent huge pages off in a process. Its existing huge pages stay. */
+    public static void disable(TracedProcess process) {
+        process.callOrThrow(process.leader(), "PR_SET_THP_DISABLE", Nr.PRCTL, PR_SET_THP_DISABLE, 1, 0, 0, 0);
+    }
+
+    /**
+     * Gives one small page to each block that the arriving pages fill only partly. The pages must be writable.
+     *
+     * @param mappings the mappings that receive the pages, sorted by address
+     */
+    static void keepSparseBlocksSmall(TracedProcess process, PageRuns runs, List<Vma> mappings) {
+        boolean always = KernelFiles.read(SETTING).contains("[always]");
+        List<Vma> eligible = mappings.stream()
+                .filter(v -> !v.shared() && v.length() >= HUGE_PAGE_BYTES)
+                .filter(v -> v.has(VmaFlag.HUGE) || always && !v.has(VmaFlag.NOT_HUGE))
+                .toList();
+        List<Long> pages = eligible.isEmpty() ? List.of() : firstPagesOfSparseBlocks(runs, eligible);
+        if (pages.isEmpty()) {
+            return;
+        }
+        long setting = process.call(process.leader(), Nr.PRCTL, PR_GET_THP_DISABLE, 0, 0, 0, 0);
+        for (int from = 0; from < pages.size(); from += PAGES_PER_BATCH) {
+            List<Step> steps = new ArrayList<>();
+            steps.add(Step.tolerant("prctl", Nr.PRCTL, PR_SET_THP_DISABLE, 1));
+            for (long page : pages.subList(from, Math.min(pages.size(), from + PAGES_PER_BATCH))) {
+                steps.add(Step.tolerant("madvise", Nr.MADVISE, page, 1, MADV_POPULATE_WRITE));
+            }
+            steps.add(Step.tolerant("prctl", Nr.PRCTL, PR_SET_THP_DISABLE, setting & 1, setting & ~1));
+            process.batch(process.leader(), steps);
+        }
+    }
+
+    /** Returns the first arriving page of each block that lies in one of the mappings and is filled only partly. */
+    static List<Long> firstPagesOfSparseBlocks(PageRuns runs, List<Vma> mappings) {
+        List<Long> pages = new ArrayList<>();
+        long lastBlock = -1;
+        int index = 0;
+        for (PageRun run : runs) {
+            // Only the first and the last block of a range can have gaps.
+            for (long page : new long[] {run.start(), Math.max(run.start(), run.end() - 1 & -HUGE_PAGE_BYTES)}) {
+                long block = page & -HUGE_PAGE_BYTES;
+                while (index < mappings.size() && mappings.get(index).end() < block + HUGE_PAGE_BYTES) {
+                    index++;
+                }
+                boolean isEligible =
+                        index < mappings.size() && mappings.get(index).start() <= block;
+                if (isEligible && block != lastBlock && (run.start() > block || run.end() < block + HUGE_PAGE_BYTES)) {
+                    pages.add(page);
+                    lastBlock = block;
+                }
+            }
+        }
+        return pages;
+    }
+}

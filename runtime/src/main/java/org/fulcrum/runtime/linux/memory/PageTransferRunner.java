@@ -1,0 +1,77 @@
+package org.fulcrum.runtime.linux.memory;
+
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
+import org.fulcrum.runtime.linux.trace.Tracer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.function.LongConsumer;
+import org.fulcrum.runtime.platform.PageRuns;
+
+/**
+ * Runs a page transfer on a tracer thread. Gives the process a copy of the socket, and closes the copy even after a
+ * failure.
+ */
+public final class PageTransferRunner {
+    /** Timeout for a peer that neither sends nor receives, in milliseconds. The program is stopped during this time. */
+    static final int STALL_MILLIS = 15_000;
+
+    /** Whether the process sends or receives. */
+    public enum Direction {
+        SEND,
+        RECEIVE
+    }
+
+    private PageTransferRunner() {}
+
+    public static void run(
+            Tracer tracer,
+            TracedProcess process,
+            StreamSocket socket,
+            Direction direction,
+            PageRuns runs,
+            LongConsumer progress)
+            throws IOException {
+        socket.timeout(STALL_MILLIS);
+        socket.peerTimeout(STALL_MILLIS);
+        PageRelay.Transfer transfer =
+                processEnd -> runInProcess(tracer, process, processEnd, direction, runs, progress);
+        if (socket.isEncrypted()) {
+            PageRelay.run(socket, direction == Direction.SEND, runs.bytes(), transfer);
+        } else {
+            transfer.run(socket);
+        }
+    }
+
+    private static void runInProcess(
+            Tracer tracer,
+            TracedProcess process,
+            StreamSocket socket,
+            Direction direction,
+            PageRuns runs,
+            LongConsumer progress)
+            throws IOException {
+        try {
+            tracer.run(() -> {
+                new ProtectionKeys(process).allowFullAccess();
+                TraceeDescriptors descriptors = process.descriptors();
+                int fd = descriptors.give(socket.fd());
+                try {
+                    PageTransfer transfer = new PageTransfer(process, fd, progress);
+                    switch (direction) {
+                        case SEND -> transfer.send(runs);
+                        case RECEIVE -> transfer.receive(runs);
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                } finally {
+                    descriptors.close(fd);
+                }
+            });
+        } catch (UncheckedIOException | KernelException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package org.fulcrum.runtime.linux.net;
+
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_SEQPACKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVLOWAT;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Marks the sockets that a runtime creates in a deputy, so that the next runtime can distinguish them from the
+ * program's own sockets. The mark is a value of the option SO_RCVLOWAT. This option has no effect on sockets of type
+ * SOCK_SEQPACKET (socket(7), unix(7)).
+ */
+public final class RuntimeSockets {
+
+    /** Value of the mark, which no program has a reason to set. */
+    private static final int MARK = 0x4675_6c63;
+
+    private RuntimeSockets() {}
+
+    /** Marks a socket through a copy of its descriptor, and closes the copy. Ignores a negative errno. */
+    public static void markAndClose(int copy) {
+        if (copy >= 0) {
+            Descriptors.setOption(copy, SOL_SOCKET, SO_RCVLOWAT, MARK);
+            Descriptors.close(copy);
+        }
+    }
+
+    /** Returns the numbers of the marked descriptors of a process. */
+    public static List<Integer> of(int pid) {
+        List<Integer> marked = new ArrayList<>();
+        int pidfd = Descriptors.pidfd(pid);
+        for (int fd : allDescriptors(pid)) {
+            int copy = Descriptors.copyFromProcess(pidfd, fd);
+            if (copy >= 0) {
+                if (Descriptors.option(copy, SO_RCVLOWAT) == MARK
+                        && Descriptors.option(copy, SO_TYPE) == SOCK_SEQPACKET) {
+                    marked.add(fd);
+                }
+                Descriptors.close(copy);
+            }
+        }
+        Descriptors.close(pidfd);
+        return marked;
+    }
+
+    /** Returns the numbers of all descriptors of a process; none if the process is gone. */
+    public static int[] allDescriptors(int pid) {
+        String[] names = new File("/proc/" + pid + "/fd").list();
+        return names == null
+                ? new int[0]
+                : Arrays.stream(names).mapToInt(Integer::parseInt).toArray();
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Finds the pages of a process that a move must copy, and its guard pages. The process need not be traced.
+ *
+ * <p>An instance belongs to one thread, unless its class comment allows more.
+ */
+@NullMarked
+package org.fulcrum.runtime.linux.pages;
+
+import org.jspecify.annotations.NullMarked;

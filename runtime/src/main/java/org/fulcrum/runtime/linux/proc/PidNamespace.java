@@ -1,0 +1,39 @@
+package org.fulcrum.runtime.linux.proc;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Translates between the ids of threads on this node and the ids that their program sees. They differ if the program
+ * has its own PID namespace, as in a container (pid_namespaces(7)). Images and frames contain the ids that the program
+ * sees, except in the key of a process. Thread-safe.
+ */
+public final class PidNamespace {
+    private PidNamespace() {}
+
+    private static List<String> ids(int localTid) {
+        return List.of(ProcFs.status(localTid, "NSpid")
+                .orElse(Integer.toString(localTid))
+                .split("\\s+"));
+    }
+
+    /** Returns whether a process is in a PID namespace below that of this runtime. */
+    public static boolean isNested(int pid) {
+        return ids(pid).size() > 1;
+    }
+
+    /** Returns the id that the program sees for a thread. Returns {@code localTid} if the thread has ended. */
+    public static int innerId(int localTid) {
+        return Integer.parseInt(ids(localTid).getLast());
+    }
+
+    /** Returns the id on this node of the thread that a program knows as {@code tid}; 0 if there is none. */
+    public static int localId(int pid, int tid) {
+        // The search starts with the highest id, because the wanted thread is often the newest.
+        return ProcFs.threads(pid).stream()
+                .sorted(Comparator.reverseOrder())
+                .filter(localTid -> innerId(localTid) == tid)
+                .findFirst()
+                .orElse(0);
+    }
+}

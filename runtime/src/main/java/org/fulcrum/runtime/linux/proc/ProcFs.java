@@ -1,0 +1,343 @@
+package org.fulcrum.runtime.linux.proc;
+
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.platform.Vma;
+import org.fulcrum.runtime.platform.VmaFlag;
+
+/** Reads files in /proc/PID (proc(5)). Thread-safe. */
+public final class ProcFs {
+    /** Clock ticks per second (USER_HZ). Every x86-64 kernel has this value (time(7)). */
+    public static final int TICKS_PER_SECOND = 100;
+
+    /** Mark of kernel threads in the flags field of /proc/PID/stat (linux/sched.h). */
+    private static final long PF_KTHREAD = 0x0020_0000;
+
+    private static final String PROTECTION_KEY = "ProtectionKey:";
+    private static final String FLAGS = "VmFlags:";
+
+    /**
+     * Beginning of the name of a file in memory that is a copy of a home node's file. The path of that file follows.
+     */
+    public static final String COPY_NAME = "fulcrum-copy:";
+
+    private static final String COPY_PATH = "/memfd:" + COPY_NAME;
+
+    private ProcFs() {}
+
+    private static Path path(int pid, String name) {
+        return Path.of("/proc", Integer.toString(pid), name);
+    }
+
+    /** Returns a file of /proc/PID as text, one character per byte. Empty if the process has ended. */
+    public static Optional<String> text(int pid, String name) {
+        try {
+            return Optional.of(Files.readString(path(pid, name), StandardCharsets.ISO_8859_1));
+        } catch (IOException gone) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns the file for an absolute path from /proc, which has one character per byte. Only a URI gives Java these
+     * bytes unchanged in every locale.
+     */
+    public static Path file(String path) {
+        StringBuilder uri = new StringBuilder(path.startsWith("/") ? "file://" : "file:///");
+        for (byte b : path.getBytes(StandardCharsets.ISO_8859_1)) {
+            if (b == '/') {
+                uri.append('/');
+            } else {
+                uri.append('%').append(HexFormat.of().toHexDigits(b));
+            }
+        }
+        return Path.of(URI.create(uri.toString()));
+    }
+
+    /**
+     * Returns the number of reads and writes of a process and its ended children; 0 if the kernel does not count them.
+     */
+    public static long readsAndWrites(int pid) {
+        String io = text(pid, "io").orElse("");
+        return KernelText.field(io, "syscr:").orElse(0)
+                + KernelText.field(io, "syscw:").orElse(0);
+    }
+
+    /**
+     * Returns whether a process has waited for a child. Even the shortest child has page faults, which its parent
+     * inherits.
+     */
+    public static boolean hadChildren(int pid) {
+        try {
+            return !stat(pid)[8].equals("0");
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    /** Returns a file of /proc/PID as bytes. */
+    public static byte[] bytes(int pid, String name) throws IOException {
+        return Files.readAllBytes(path(pid, name));
+    }
+
+    /** Returns the mappings of a process, sorted by address. */
+    public static List<Vma> mappings(int pid) throws IOException {
+        List<Vma> mappings = new ArrayList<>();
+        for (String line : Files.readAllLines(path(pid, "maps"), StandardCharsets.ISO_8859_1)) {
+            mappings.add(parseMapping(line));
+        }
+        return mappings;
+    }
+
+    /**
+     * Returns the mappings of a process with their {@link VmaFlag}s. The kernel examines every present page for this
+     * (smaps). That takes about 1 % of the time needed to send those pages.
+     */
+    public static List<Vma> mappingsWithFlags(int pid) throws IOException {
+        List<Vma> mappings = new ArrayList<>();
+        boolean hasOwnPages = false;
+        try (BufferedReader lines = Files.newBufferedReader(path(pid, "smaps"), StandardCharsets.ISO_8859_1)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (line.startsWith(FLAGS)) {
+                    Vma v = mappings.getLast(); // the flags are the last line of a mapping
+                    int unchanged = v.fileBacked() && !v.shared() && !hasOwnPages ? VmaFlag.UNCHANGED.bit() : 0;
+                    int flags = v.flags() | unchanged | VmaFlag.bits(line.substring(FLAGS.length()));
+                    mappings.set(mappings.size() - 1, v.withFlags(flags));
+                    hasOwnPages = false;
+                } else if (line.startsWith("Anonymous:") || line.startsWith("Swap:")) {
+                    hasOwnPages |= !line.endsWith(" 0 kB");
+                } else if (line.startsWith(PROTECTION_KEY)) {
+                    int key = Integer.parseInt(
+                            line.substring(PROTECTION_KEY.length()).strip());
+                    mappings.set(mappings.size() - 1, mappings.getLast().withProtectionKey(key));
+                } else if (Character.digit(line.charAt(0), 16) >= 0 && !Character.isUpperCase(line.charAt(0))) {
+                    mappings.add(parseMapping(line)); // lines that describe a mapping begin with a capital letter
+                }
+            }
+        }
+        return mappings;
+    }
+
+    /** Parses a line of /proc/PID/maps. */
+    public static Vma parseMapping(String line) {
+        String[] words = line.split(" ", 6); // a single character needs no regular expression
+        int dash = words[0].indexOf('-');
+        String access = words[1];
+        int protection = (access.charAt(0) == 'r' ? Vma.READ : 0)
+                | (access.charAt(1) == 'w' ? Vma.WRITE : 0)
+                | (access.charAt(2) == 'x' ? Vma.EXEC : 0);
+        return new Vma(
+                Long.parseUnsignedLong(words[0].substring(0, dash), 16),
+                Long.parseUnsignedLong(words[0].substring(dash + 1), 16),
+                protection,
+                access.charAt(3) == 's',
+                Long.parseUnsignedLong(words[2], 16),
+                words[3],
+                Long.parseLong(words[4]),
+                words.length > 5 ? originalPath(words[5].stripLeading()) : "");
+    }
+
+    /** Gives a copy the path of its original. Moves then treat the copy like a file that was deleted on the host. */
+    private static String originalPath(String path) {
+        return path.startsWith(COPY_PATH) ? path.substring(COPY_PATH.length()) : path;
+    }
+
+    /** Returns the thread ids of a process, ascending. Empty if the process has ended. */
+    public static Set<Integer> threads(int pid) {
+        TreeSet<Integer> tids = new TreeSet<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(path(pid, "task"))) {
+            for (Path entry : entries) {
+                tids.add(Integer.parseInt(String.valueOf(entry.getFileName())));
+            }
+        } catch (IOException | DirectoryIteratorException gone) {
+            tids.clear();
+        }
+        return tids;
+    }
+
+    /** Returns one value of /proc/PID/status, without its name. Empty if there is no such value. */
+    public static Optional<String> status(int pid, String key) {
+        return text(pid, "status").flatMap(status -> statusValue(status, key));
+    }
+
+    private static Optional<String> statusValue(String status, String key) {
+        return KernelText.value(status, key + ":").map(String::strip);
+    }
+
+    /** Returns whether the kernel may give a process transparent huge pages (PR_SET_THP_DISABLE). */
+    public static boolean allowsHugePages(int pid) {
+        return !status(pid, "THP_enabled").equals(Optional.of("0"));
+    }
+
+    /** Returns a value of /proc/PID/status that is a hexadecimal mask. 0 if there is no such value. */
+    public static long statusMask(int pid, String key) {
+        return statusMasks(pid, key)[0];
+    }
+
+    /** Returns several masks as {@link #statusMask} does, but reads the file only once. */
+    static long[] statusMasks(int pid, String... keys) {
+        String status = text(pid, "status").orElse("");
+        return Arrays.stream(keys)
+                .mapToLong(key -> statusValue(status, key)
+                        .map(v -> Long.parseUnsignedLong(v, 16))
+                        .orElse(0L))
+                .toArray();
+    }
+
+    /**
+     * Returns the mask of signals that are pending for a thread or for its whole process. 0 if the thread has ended.
+     */
+    public static long pendingSignalMask(int tid) {
+        long[] masks = statusMasks(tid, "SigPnd", "ShdPnd");
+        return masks[0] | masks[1];
+    }
+
+    /** Returns the words of /proc/PID/stat after the command name. Word 0 is the state, field 3 in proc(5). */
+    public static String[] stat(int pid) throws IOException {
+        String line = Files.readString(path(pid, "stat"), StandardCharsets.ISO_8859_1);
+        return line.substring(line.lastIndexOf(')') + 2).split(" ");
+    }
+
+    /** Returns when a process started, in clock ticks since boot. Empty if the process has ended. */
+    public static Optional<Long> startTime(int pid) {
+        try {
+            return Optional.of(Long.parseLong(stat(pid)[19]));
+        } catch (IOException gone) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether the process with this start time exists and is no zombie. */
+    public static boolean isAlive(int pid, long startTicks) {
+        try {
+            String[] words = stat(pid);
+            return Long.parseLong(words[19]) == startTicks && !words[0].equals("Z") && !words[0].equals("X");
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    /** Returns whether a process is a kernel thread. False if the process has ended. */
+    public static boolean isKernelThread(int pid) {
+        try {
+            return (Long.parseLong(stat(pid)[6]) & PF_KTHREAD) != 0;
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    /** Returns the path of the file that a process executes. Empty if the process has ended. */
+    public static Optional<String> executable(int pid) {
+        try {
+            return Optional.of(Files.readSymbolicLink(path(pid, "exe")).toString());
+        } catch (IOException gone) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns the CPU time that a process has used, in clock ticks ({@value #TICKS_PER_SECOND} per second). 0 if the
+     * process has ended.
+     */
+    public static long cpuTicks(int pid) {
+        try {
+            String[] words = stat(pid);
+            return Long.parseLong(words[11]) + Long.parseLong(words[12]);
+        } catch (IOException gone) {
+            return 0;
+        }
+    }
+
+    /** Returns the memory of a process that no file backs, in bytes. 0 if the process has ended. */
+    public static long privateBytes(int pid) {
+        String status = KernelFiles.read(path(pid, "status"));
+        return Stream.of("RssAnon:", "RssShmem:", "VmSwap:")
+                .mapToLong(key -> KernelText.sizeBytes(status, key).orElse(0))
+                .sum();
+    }
+
+    /** Returns the state letter of a process, for example R for running. Empty if the process has ended. */
+    public static Optional<Character> state(int pid) {
+        try {
+            return Optional.of(stat(pid)[0].charAt(0));
+        } catch (IOException gone) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the real user id ("Uid") or group id ("Gid") of a process. Empty if the process has ended. */
+    public static Optional<Integer> realId(int pid, String key) {
+        return status(pid, key).map(ids -> Integer.valueOf(ids.split("\\s+", 2)[0]));
+    }
+
+    /**
+     * Returns the parent of a process. Empty if the process has ended, or if its parent is not visible on this node.
+     */
+    public static Optional<Integer> parent(int pid) {
+        return status(pid, "PPid").map(Integer::valueOf).filter(parent -> parent > 0);
+    }
+
+    /** Returns the environment with which a process started. Empty if the process has ended. */
+    public static Map<String, String> environment(int pid) {
+        return text(pid, "environ").map(ProcFs::parseEnvironment).orElse(Map.of());
+    }
+
+    /**
+     * Parses the text of /proc/PID/environ. If a name occurs several times, its first value is used, as in getenv(3).
+     */
+    public static Map<String, String> parseEnvironment(String environ) {
+        Map<String, String> variables = new LinkedHashMap<>();
+        for (String word : environ.split("\0", -1)) {
+            int equals = word.indexOf('=');
+            if (equals > 0) {
+                variables.putIfAbsent(word.substring(0, equals), word.substring(equals + 1));
+            }
+        }
+        return variables;
+    }
+
+    /**
+     * Returns the pids of the children of all threads of a process. Empty if the process has ended or has no children.
+     */
+    public static List<Integer> children(int pid) {
+        List<Integer> children = new ArrayList<>();
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
+            for (Path thread : threads) {
+                children.addAll(childrenOf(thread));
+            }
+        } catch (IOException | DirectoryIteratorException gone) {
+            return List.copyOf(children);
+        }
+        return List.copyOf(children);
+    }
+
+    private static List<Integer> childrenOf(Path thread) {
+        try {
+            String text = Files.readString(thread.resolve("children"));
+            return text.isBlank()
+                    ? List.of()
+                    : Arrays.stream(text.strip().split(" "))
+                            .map(Integer::valueOf)
+                            .toList();
+        } catch (IOException gone) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package org.fulcrum.runtime.linux.proc;
+
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import java.lang.ref.Reference;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
+
+/**
+ * The memory of one program, through {@code /proc/PID/mem}. Unlike the pid, the open file does not follow the process
+ * into another program. It also reaches pages that the process itself may not read.
+ */
+public final class ProcessMemoryFile implements AutoCloseable {
+
+    private int fd;
+
+    /** Opens the memory of a process. */
+    public ProcessMemoryFile(int pid) {
+        NativeMemory path = NativeMemory.ofString("/proc/" + pid + "/mem");
+        try {
+            fd = (int) Kernel.check(
+                    Kernel.call(Nr.OPENAT, AT_FDCWD, path.address(), O_RDWR_CLOEXEC),
+                    "opening the memory of process " + pid);
+        } finally {
+            Reference.reachabilityFence(path);
+        }
+    }
+
+    /** Returns the number of copied bytes, or the negative errno that process_vm_readv(2) would return. */
+    public synchronized long copy(boolean write, long address, long local, long length) {
+        long bytes = fd < 0 ? 0 : Kernel.call(write ? Nr.PWRITE64 : Nr.PREAD64, fd, local, length, address);
+        if (bytes == 0) {
+            return -Errno.ESRCH;
+        }
+        return bytes < 0 ? -Errno.EFAULT : bytes;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (fd >= 0) {
+            Descriptors.close(fd);
+            fd = -1;
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package org.fulcrum.runtime.linux.sys;
+
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC_RAW;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.fulcrum.runtime.abi.Nr;
+
+/** Clocks of this node and of its time namespace (time_namespaces(7)). Thread-safe. */
+public final class Clocks {
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+    /** Max duration of a comparison of two clocks. A slower comparison was interrupted, and is repeated. */
+    private static final long MAX_COMPARISON_NANOS = 20_000;
+
+    private static final int MAX_COMPARISONS = 100;
+
+    /** Two leads of the raw clock count as equal up to this difference. */
+    private static final long RAW_TOLERANCE_NANOS = 200_000;
+
+    private Clocks() {}
+
+    /**
+     * Values of the clocks at one moment, in nanoseconds.
+     *
+     * @param monotonic CLOCK_MONOTONIC
+     * @param boot CLOCK_BOOTTIME
+     */
+    public record Reading(long monotonic, long boot) {}
+
+    /** Returns the current values of this node's clocks. */
+    public static Reading now() {
+        return new Reading(read(CLOCK_MONOTONIC), read(CLOCK_BOOTTIME));
+    }
+
+    /**
+     * Returns the time by which CLOCK_MONOTONIC_RAW is ahead of CLOCK_MONOTONIC, in nanoseconds. NTP corrects only the
+     * second clock, so the lead differs between machines. A time namespace cannot change the lead.
+     */
+    public static long rawLeadNanos() {
+        for (int i = 1; ; i++) {
+            long before = read(CLOCK_MONOTONIC);
+            long raw = read(CLOCK_MONOTONIC_RAW);
+            long duration = read(CLOCK_MONOTONIC) - before;
+            if (duration <= MAX_COMPARISON_NANOS || i == MAX_COMPARISONS) {
+                return raw - before - duration / 2;
+            }
+        }
+    }
+
+    /** Returns whether this node has the same {@link #rawLeadNanos} as another node. */
+    public static boolean hasRawLead(long nanos) {
+        return Math.abs(nanos - rawLeadNanos()) <= RAW_TOLERANCE_NANOS;
+    }
+
+    /**
+     * Returns the offsets for a new time namespace whose clocks show the values {@code wanted} now. The offsets are
+     * relative to the machine's initial time namespace, as the kernel requires.
+     */
+    public static Reading offsetsFor(Reading wanted) throws IOException {
+        Reading now = now();
+        long monotonic = 0;
+        long boot = 0;
+        Path offsetsFile = Path.of("/proc/self/timens_offsets");
+        for (String line : Files.readAllLines(offsetsFile)) {
+            String[] words = line.strip().split("\\s+");
+            long offset = Long.parseLong(words[1]) * NANOS_PER_SECOND + Long.parseLong(words[2]);
+            if (words[0].equals("monotonic")) {
+                monotonic = offset;
+            } else {
+                boot = offset;
+            }
+        }
+        return new Reading(monotonic + wanted.monotonic() - now.monotonic(), boot + wanted.boot() - now.boot());
+    }
+
+    private static long read(int clock) {
+        NativeMemory m = new NativeMemory(16);
+        Kernel.check(Kernel.call(Nr.CLOCK_GETTIME, clock, m.address()), "clock_gettime");
+        return m.getLong(0) * NANOS_PER_SECOND + m.getLong(8);
+    }
+}

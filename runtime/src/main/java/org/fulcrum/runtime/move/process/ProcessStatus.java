@@ -1,0 +1,55 @@
+package org.fulcrum.runtime.move.process;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.api.Activity;
+import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveOrder;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.guest.pending.CallTotals;
+import org.fulcrum.runtime.mailbox.MailLane;
+import org.fulcrum.runtime.mailbox.MailboxLocation;
+import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.SiteUser;
+
+/**
+ * The state of a managed process whose home is this node.
+ *
+ * @param key name of this node and pid of the process
+ * @param uid user id of the owner
+ * @param node node on which the process runs now
+ * @param residency whether the process is at home, away, moving or lost
+ * @param epoch number of the live copy; each completed move adds 1
+ * @param moves number of completed moves
+ * @param forwardedCalls number of system calls that the deputy has executed
+ * @param homecomings number of moves home that the program needed, for example for a call that cannot be forwarded
+ * @param lastHomecomingCause cause of the latest of these moves home
+ * @param lastMove cost of the latest move
+ * @param terms class of the process, and whether nodes may move the process automatically
+ * @param command command line of the process when it last left home; empty if the process has never left
+ */
+public record ProcessStatus(
+        ProcessKey key,
+        int uid,
+        String node,
+        Residency residency,
+        long epoch,
+        int moves,
+        long forwardedCalls,
+        int homecomings,
+        Optional<String> lastHomecomingCause,
+        Optional<LastMove> lastMove,
+        ProcessTerms terms,
+        String command) {}

@@ -1,0 +1,169 @@
+package org.fulcrum.runtime.move.steps;
+
+import org.fulcrum.runtime.move.rules.Admission;
+import org.fulcrum.runtime.move.rules.EngineSettings;
+import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.move.rules.Limits;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.fulcrum.runtime.move.rules.PauseEstimate;
+import org.fulcrum.runtime.move.rules.Peers;
+import org.fulcrum.runtime.move.rules.Preflight;
+import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.api.MoveOrder;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
+import org.fulcrum.runtime.platform.KernelFeature;
+
+/** Checks whether a process can move, estimates the pause, and reserves a place on the target node. Thread-safe. */
+public final class Examination {
+    /** Min size of missing files for which a verdict has a note, in bytes. */
+    private static final long NOTABLE_FILE_BYTES = 1_000_000;
+
+    private final String nodeName;
+    private final String site;
+    private final CpuFeatures cpu;
+    private final Peers peers;
+    private final FileComparisons files;
+    private final PauseEstimate pauseEstimate;
+    private final LongSupplier awayCount;
+
+    public Examination(
+            EngineSettings settings, Peers peers, PauseEstimate pauses, FileComparisons files, LongSupplier awayCount) {
+        this.awayCount = awayCount;
+        this.files = files;
+        this.nodeName = settings.nodeName();
+        this.site = settings.site();
+        this.cpu = settings.cpu();
+        this.peers = peers;
+        this.pauseEstimate = pauses;
+    }
+
+    /**
+     * Result of an examination.
+     *
+     * @param verdict whether the process can move, with reasons
+     * @param reservation answer of the target node; empty if the target node was not asked
+     */
+    public record Result(Verdict verdict, Optional<Reservation.Reply> reservation) {}
+
+    /** Returns whether a process could move to a node. If {@code node} is empty, checks only the process itself. */
+    public Verdict verdict(ManagedProcess process, Optional<String> node) throws OperatorException {
+        Preflight.Findings findings = findings(process, process.state() == State.AT_HOME);
+        List<Reason> reasons = new ArrayList<>(findings.reasons());
+        reasons.addAll(ownKernelNotes());
+        if (process.state() == State.AT_HOME) {
+            Limits.ofHome(nodeName, awayCount.getAsLong()).ifPresent(reasons::add);
+        }
+        if (process.isPrivileged()) {
+            boolean leavesSite = node.filter(name -> !name.equals(nodeName) && !peers.isInLocalSite(name))
+                    .isPresent();
+            reasons.add(privilegedReason(process, leavesSite));
+            if (leavesSite) {
+                return verdict(reasons, findings.bytes());
+            }
+        }
+        if (node.isPresent() && node.get().equals(process.node())) {
+            reasons.add(Finding.THERE_ALREADY.blocker("it is on " + node.get() + " already"));
+        } else if (node.isPresent() && !node.get().equals(nodeName)) {
+            long bytes = findings.bytes() + missingFileBytes(process, node.get(), reasons);
+            reasons.addAll(
+                    reserve(process, node.get(), 0, bytes, MoveOrder.PLAIN).reasons());
+            return verdict(reasons, bytes);
+        }
+        return verdict(reasons, findings.bytes());
+    }
+
+    /**
+     * Examines a process whose move has begun. The process already counts as moving, but still runs on its old node.
+     */
+    public Result examineMove(ManagedProcess process, String node, long moveId, MoveOrder order) throws OperatorException {
+        Preflight.Findings findings = findings(process, process.away() == null);
+        List<Reason> reasons = new ArrayList<>(findings.reasons());
+        if (process.away() == null) {
+            Limits.ofHome(nodeName, awayCount.getAsLong() - 1)
+                    .ifPresent(reasons::add); // the process itself counts already
+        }
+        if (process.wasPrivilegedAtOrder()) {
+            reasons.add(privilegedReason(process, order.motive().isPresent() || !peers.isInLocalSite(node)));
+        }
+        if (reasons.stream().anyMatch(r -> r.severity() == Reason.Severity.BLOCKER)) {
+            return new Result(verdict(reasons, findings.bytes()), Optional.empty());
+        }
+        long bytes = findings.bytes() + missingFileBytes(process, node, reasons);
+        Reservation.Reply reservation = reserve(process, node, moveId, bytes, order);
+        reasons.addAll(reservation.reasons());
+        return new Result(verdict(reasons, bytes), Optional.of(reservation));
+    }
+
+    private static Reason privilegedReason(ManagedProcess process, boolean forbidsMove) {
+        String text = "process " + process.pid()
+                + " has more rights than its user; only an administrator may move it, and only within its site";
+        return forbidsMove ? Finding.PRIVILEGED.blocker(text) : Finding.PRIVILEGED.warning(text);
+    }
+
+    /** Returns the size of the mapped files that a move adds to the memory of a process, and adds a note about them. */
+    private long missingFileBytes(ManagedProcess process, String node, List<Reason> reasons) {
+        long bytes = files.missingBytes(process, node, true);
+        if (bytes >= NOTABLE_FILE_BYTES) {
+            reasons.add(Reason.note(
+                    "missing-files",
+                    Math.round(bytes / 1e6) + " MB of mapped files travel too, because " + node
+                            + " lacks them or has not compared them yet"));
+        }
+        return process.away() == null ? bytes : 0; // the size of a guest is that of its last move, files included
+    }
+
+    private Reservation.Reply reserve(ManagedProcess process, String node, long moveId, long bytes, MoveOrder order)
+            throws OperatorException {
+        Reservation.Cpu cpuRequest = new Reservation.Cpu(
+                neededFeatures(process).words(), cpu.and(process.withheld()).words(), order.allowsCpuMismatch());
+        return peers.reserve(
+                node,
+                new Reservation.Request(process.key(), moveId, bytes, process.uid(), cpuRequest, order.motive(), site));
+    }
+
+    /**
+     * Returns the processor features that a process may have chosen to use. These are the features of the home node,
+     * except those that the process is kept from using.
+     */
+    public CpuFeatures neededFeatures(ManagedProcess process) {
+        if (process.away() == null) {
+            process.setWithheld(WithheldCpuVariable.read(process.pid()));
+        }
+        return cpu.without(process.withheld());
+    }
+
+    private Verdict verdict(List<Reason> reasons, long bytes) {
+        return Verdict.of(reasons, bytes, pauseEstimate.millis(bytes));
+    }
+
+    /**
+     * Returns a note for each feature that the home node's kernel lacks and that would make finding or sending pages
+     * faster.
+     */
+    private List<Reason> ownKernelNotes() {
+        return Admission.kernelReasons(
+                nodeName,
+                KernelFeatures.lacking().stream()
+                        .filter(f -> f.need() == KernelFeature.Need.FASTER)
+                        .toList());
+    }
+
+    private static Preflight.Findings findings(ManagedProcess process, boolean examinable) throws OperatorException {
+        if (examinable) {
+            return Preflight.examine(process.pid()).orElseThrow(() -> ManagedProcesses.unknownProcess(process.pid()));
+        }
+        long bytes = process.snapshot().lastMove().map(m -> m.bytes()).orElse(0L);
+        return new Preflight.Findings(List.of(), bytes);
+    }
+}

@@ -1,0 +1,45 @@
+package org.fulcrum.runtime.move.steps;
+
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.linux.trace.TraceeEnded;
+import org.fulcrum.runtime.log.Failures;
+
+/** Ends moves and determines their results. */
+public final class MoveEnd {
+    private MoveEnd() {}
+
+    /** All steps of a move. */
+    interface Steps {
+        MoveResult carryOut() throws MoveFailed;
+    }
+
+    /** Carries out a move and returns its result. If a step fails, ends the move. Passes {@link MoveBroken} on. */
+    static MoveResult resultOf(ManagedProcess process, Steps steps) {
+        try {
+            return steps.carryOut();
+        } catch (MoveFailed e) {
+            process.endMove();
+            return e.processEnded() ? new MoveResult.Ended() : new MoveResult.RolledBack(e.reason());
+        } catch (TraceeEnded e) {
+            process.endMove();
+            return new MoveResult.Ended();
+        } catch (MoveBroken e) {
+            throw e;
+        } catch (RuntimeException | Error e) {
+            process.endMove();
+            return new MoveResult.RolledBack(Reason.blocker("internal", Failures.describe(e)));
+        }
+    }
+
+    /** Ends a move that succeeded, and records its cost. */
+    public static MoveResult succeed(ManagedProcess process, MoveProgress progress) {
+        process.endMove();
+        LastMove cost = progress.cost();
+        process.recordMove(cost);
+        return new MoveResult.Moved(cost);
+    }
+}

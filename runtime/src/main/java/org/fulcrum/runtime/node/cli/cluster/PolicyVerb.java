@@ -1,0 +1,75 @@
+package org.fulcrum.runtime.node.cli.cluster;
+
+import org.fulcrum.runtime.node.cli.text.ExitStatus;
+import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Verb;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.node.socket.LocalClient;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "policy",
+        description = "Shows or changes what nodes may do automatically. A change reaches all nodes within seconds.",
+        footer = {
+            "",
+            "automation       manual   nodes only recommend moves (`fulcrum decisions`)",
+            "                 partial  nodes choose the best node for programs that start, and do not move them later",
+            "                 full     nodes also move running programs (except those of `fulcrum run --no-auto`)",
+            "aggressiveness   1 (move only for large gains) to 5 (move for every gain); sets hysteresis, margin,",
+            "                 payback, residencyMillis and movesInFlight, which can also be set separately",
+            "                 afterwards; see docs/balancing.md",
+            "",
+            "Changes require the role admin, and survive restarts.",
+            "",
+            "Exit status: 0 done; 1 refused.",
+            "",
+            "Examples:",
+            "  fulcrum policy",
+            "  fulcrum policy automation=manual",
+            "  fulcrum policy aggressiveness=2 memoryThreshold=0.8"
+        })
+public final class PolicyVerb extends Verb {
+    @Parameters(paramLabel = "NAME=VALUE", arity = "0..*", description = "Values to change.")
+    private Map<String, String> changes = new LinkedHashMap<>();
+
+    @Override
+    protected int run(LocalClient node) throws IOException {
+        JsonObject request = request("policy");
+        if (!changes.isEmpty()) {
+            JsonObject newValues = new JsonObject();
+            changes.forEach(newValues::addProperty);
+            request.add("changes", newValues);
+        }
+        JsonObject answer = node.ask(request, Verb::ignoreProgress);
+        if (!isOk(answer)) {
+            return printRefusal(answer);
+        }
+        JsonObject policy = answer.getAsJsonObject("policy");
+        if (json()) {
+            print(policy);
+            return ExitStatus.DONE;
+        }
+        out().println("automation " + Tables.text(policy, "automation"));
+        out().println("aggressiveness " + Tables.text(policy, "aggressiveness"));
+        for (Map.Entry<String, JsonElement> set :
+                policy.getAsJsonObject("settings").entrySet()) {
+            if (!policy.has(set.getKey())) {
+                out().println(PlainText.of(set.getKey() + " " + set.getValue().getAsString()));
+            }
+        }
+        long version = Tables.longValue(policy, "version");
+        out().println(
+                        version == 0
+                                ? "never changed: each node uses the policy in its configuration"
+                                : "changed by %s at %s (version %d)"
+                                        .formatted(Tables.text(policy, "by"), Tables.text(policy, "since"), version));
+        out().flush();
+        return ExitStatus.DONE;
+    }
+}

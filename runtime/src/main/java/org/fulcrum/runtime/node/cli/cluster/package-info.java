@@ -1,0 +1,7 @@
+/**
+ * Verbs that show and control nodes, sites and the policy.
+ */
+@NullMarked
+package org.fulcrum.runtime.node.cli.cluster;
+
+import org.jspecify.annotations.NullMarked;

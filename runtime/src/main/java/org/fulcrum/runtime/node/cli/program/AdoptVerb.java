@@ -1,0 +1,44 @@
+package org.fulcrum.runtime.node.cli.program;
+
+import org.fulcrum.runtime.node.cli.text.ExitStatus;
+import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Verb;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import org.fulcrum.runtime.node.socket.LocalClient;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "adopt",
+        description = "Makes a running process of this node a managed process, so that it can be moved.",
+        footer = {
+            "",
+            "The process does not change until it is moved. Users may adopt their own processes; root may adopt any",
+            "process.",
+            "",
+            "Examples:",
+            "  fulcrum adopt 4711",
+            "  fulcrum adopt $(pidof xz)"
+        })
+public final class AdoptVerb extends Verb {
+    @Parameters(paramLabel = "PID", description = "Process id on this node.")
+    private int pid;
+
+    @Override
+    protected int run(LocalClient node) throws IOException {
+        JsonObject request = request("adopt");
+        request.addProperty("pid", pid);
+        JsonObject answer = node.ask(request, Verb::ignoreProgress);
+        if (!isOk(answer)) {
+            return printRefusal(answer);
+        }
+        if (json()) {
+            print(answer);
+        } else {
+            out().println(Tables.text(answer, "home") + ":" + Tables.text(answer, "pid") + " is now a managed process");
+            out().flush();
+        }
+        return ExitStatus.DONE;
+    }
+}

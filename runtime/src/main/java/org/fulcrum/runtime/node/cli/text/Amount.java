@@ -1,0 +1,46 @@
+package org.fulcrum.runtime.node.cli.text;
+
+import com.google.gson.JsonElement;
+import java.util.Locale;
+
+/** Formats numbers with their units for people. All methods are pure functions. */
+public final class Amount {
+    private Amount() {}
+
+    public static String bytes(long bytes) {
+        if (bytes < 1_000_000) {
+            return Math.round(bytes / 1e3) + " kB";
+        }
+        return bytes < 1_000_000_000L
+                ? String.format(Locale.ROOT, "%.0f MB", bytes / 1e6)
+                : String.format(Locale.ROOT, "%.1f GB", bytes / 1e9);
+    }
+
+    static String percent(double percent) {
+        return String.format(Locale.ROOT, "%.0f %%", percent);
+    }
+
+    /**
+     * Formats the part of time in which tasks waited for a resource, in percent. The kernel reports this as pressure
+     * (PSI). Returns a dash when the kernel does not report the pressure.
+     */
+    static String pressure(JsonElement percent) {
+        return percent.isJsonNull() ? "-" : String.format(Locale.ROOT, "%.1f %%", percent.getAsDouble());
+    }
+
+    public static String millis(double millis) {
+        return millis < 10_000
+                ? String.format(Locale.ROOT, "%.0f ms", millis)
+                : String.format(Locale.ROOT, "%.1f s", millis / 1000);
+    }
+
+    public static String age(long millis) {
+        return millis < 60_000
+                ? String.format(Locale.ROOT, "%.1f s", millis / 1000.0)
+                : String.format(Locale.ROOT, "%.0f min", millis / 60_000.0);
+    }
+
+    public static String decimal(double number) {
+        return String.format(Locale.ROOT, "%.2f", number);
+    }
+}

@@ -1,0 +1,21 @@
+package org.fulcrum.runtime.node.cli.text;
+
+/** Exit statuses of the verbs. */
+public final class ExitStatus {
+    /** The command succeeded. */
+    public static final int DONE = 0;
+
+    /** The command was refused or rolled back. The reason is on standard error. */
+    public static final int REFUSED = 1;
+
+    /** The command line has a wrong syntax. */
+    public static final int USAGE = 2;
+
+    /** No local node is running. Same value as EX_UNAVAILABLE in sysexits.h. */
+    public static final int NO_NODE = 69;
+
+    /** The configuration is wrong. Same value as EX_CONFIG in sysexits.h. */
+    public static final int CONFIG = 78;
+
+    private ExitStatus() {}
+}

@@ -1,0 +1,7 @@
+/**
+ * What all verbs share: their base class, tables, amounts and exit statuses.
+ */
+@NullMarked
+package org.fulcrum.runtime.node.cli.text;
+
+import org.jspecify.annotations.NullMarked;

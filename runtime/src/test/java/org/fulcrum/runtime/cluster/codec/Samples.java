@@ -1,0 +1,244 @@
+package org.fulcrum.runtime.cluster.codec;
+
+import org.fulcrum.runtime.cluster.message.ArchiveRequests;
+import org.fulcrum.runtime.cluster.message.Checkup;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.GuestReport;
+import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.message.ProcessCommand;
+import org.fulcrum.runtime.cluster.message.ProtocolOffer;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.fulcrum.postal.mailbox.Address;
+import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.api.Activity;
+import org.fulcrum.runtime.api.CallTraffic;
+import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveOrder;
+import org.fulcrum.runtime.api.MovePhase;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.SiteOrder;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.job.JobOwner;
+import org.fulcrum.runtime.job.JobTicket;
+import org.fulcrum.runtime.mailbox.MailboxLocation;
+import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.LocalUser;
+import org.fulcrum.runtime.platform.NodeReading;
+import org.fulcrum.runtime.platform.SiteUser;
+import org.fulcrum.runtime.security.Identity;
+
+/** One sample of each kind of message. Each field has a different value than the fields next to it. */
+public final class Samples {
+    private static final LastMove COST = new LastMove("n1", "n2", 123_456_789L, 40.5, 12.25);
+    private static final Reason BLOCKER = Reason.blocker("no-memory", "node n2 has 3 MB, 10 MB are needed");
+    private static final ProcessKey KEY = new ProcessKey("n1", 4711);
+
+    private Samples() {}
+
+    public static Map<String, ControlMessage> all() {
+        Map<String, ControlMessage> all = new LinkedHashMap<>();
+        all.put("NodeReport", report());
+        all.put("Farewell", new ControlMessage.Farewell("n1", 1_700_000_000_000L));
+        all.put("AutomationNews", new ControlMessage.AutomationNews("n1", 46, "partial"));
+        all.put("ArchiveNews", new ControlMessage.ArchiveNews("H4sI"));
+        all.put(
+                "ArchiveQuestion",
+                new ControlMessage.ArchiveQuestion(47, ArchiveRequests.Part.NODE_SAMPLES, 5, "n2", 6, 7));
+        all.put("DismissQuestion", new ControlMessage.DismissQuestion(48, "n2"));
+        all.put("ArchiveAnswer", new ControlMessage.ArchiveAnswer(49, 8, "H4sI"));
+        all.put("ReportWish", new ControlMessage.ReportRequest());
+        all.put("ExplainQuestion", new ControlMessage.ExplainQuestion(7, 4711, Optional.of("best")));
+        all.put(
+                "MoveQuestion",
+                new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.PLAIN.withCpuMismatchAllowed()));
+        all.put("ReserveQuestion", new ControlMessage.ReserveQuestion(9, request(3), Optional.empty()));
+        all.put("ReserveQuestion with offer", new ControlMessage.ReserveQuestion(9, request(3), Optional.of(offer())));
+        all.put("Explained", new ControlMessage.ExplainAnswer(10, Verdict.of(List.of(BLOCKER), 5, 6.5)));
+        all.put(
+                "MailQuestion",
+                new ControlMessage.MailQuestion(
+                        30,
+                        new MailboxQuery(
+                                new Address("n2", 12, 7),
+                                new Address("n1", 4711, 99),
+                                "a",
+                                1000,
+                                Identity.node("b", "n3"))));
+        all.put(
+                "MailPlaced",
+                new ControlMessage.MailAnswer(
+                        31, new MailboxLocation(MailboxLocation.Code.HERE, "", "10.0.0.2", 7801, "00112233")));
+        all.put(
+                "FilesQuestion",
+                new ControlMessage.FilesQuestion(
+                        32, new SiteUser("a", 1000, 100), List.of(new FileIdentity("/a", 3, "1:2", "ab"))));
+        all.put("FilesAnswer", new ControlMessage.FilesAnswer(33, List.of(FileIdentity.Match.values())));
+        all.put(
+                "JobQuestion",
+                new ControlMessage.JobQuestion(
+                        34, new JobOwner(1000, 100, 5, Collections.nCopies(32, -1L), List.of(7))));
+        all.put("JobAnswer", new ControlMessage.JobAnswer(35, new JobTicket("10.0.0.2", 7801, "00")));
+        all.put("PolicyQuestion", new ControlMessage.PolicyQuestion(36, Map.of("automation", "manual")));
+        all.put("SiteQuestion", new ControlMessage.SiteQuestion(37, "b", SiteOrder.ATTACH));
+        all.put("ForbidQuestion", new ControlMessage.ForbidQuestion(38, "ann", true));
+        all.put(
+                "PolicyAnswer",
+                new ControlMessage.PolicyAnswer(39, new ControlMessage.VersionedPolicy(3, "n2", "ann@n2", 5, "")));
+        all.put("ForbidPlanQuestion", new ControlMessage.ForbidPlanQuestion(50, "n3"));
+        all.put("ForbidPlanAnswer", new ControlMessage.ForbidPlanAnswer(51, List.of(KEY)));
+        all.put("ListsQuestion", new ControlMessage.ListsQuestion(52));
+        all.put("ListsAnswer", new ControlMessage.ListsAnswer(53, report()));
+        all.put("KeysQuestion", new ControlMessage.KeysQuestion(40));
+        all.put("KeysAnswer", new ControlMessage.KeysAnswer(41, "00ff"));
+        all.put("CheckupQuestion", new ControlMessage.CheckupQuestion(44, 7800, 40000));
+        all.put(
+                "CheckupAnswer",
+                new ControlMessage.CheckupAnswer(
+                        45, new Checkup(1, "ff", 7800, "::1", List.of(40000), List.of(new LocalUser("ann", 1000)), 2)));
+        all.put("CommandsQuestion", new ControlMessage.CommandsQuestion(42));
+        all.put(
+                "CommandsAnswer",
+                new ControlMessage.CommandsAnswer(43, List.of(new ProcessCommand(4711, 1000, "sleep 5"))));
+        all.put("Accepted", new ControlMessage.MoveAccepted(11));
+        all.put("MoveEnded moved", new ControlMessage.MoveEnded(12, new MoveResult.Moved(COST)));
+        all.put("MoveEnded refused", new ControlMessage.MoveEnded(13, new MoveResult.Refused(List.of(BLOCKER))));
+        all.put("MoveEnded rolled back", new ControlMessage.MoveEnded(14, new MoveResult.RolledBack(BLOCKER)));
+        all.put("MoveEnded lost", new ControlMessage.MoveEnded(15, new MoveResult.Lost(BLOCKER)));
+        all.put("MoveEnded ended", new ControlMessage.MoveEnded(16, new MoveResult.Ended()));
+        all.put("Reserved", new ControlMessage.ReserveAnswer(17, reply(), Optional.empty()));
+        all.put("Reserved with offer", new ControlMessage.ReserveAnswer(17, reply(), Optional.of(offer())));
+        all.put("Failed", new ControlMessage.ErrorAnswer(18, "not-yours", "process n1:4711 belongs to user 0"));
+        all.put(
+                "StandingQuestion",
+                new ControlMessage.AvailabilityQuestion(19, NodeAvailability.Order.DRAIN, "new memory"));
+        all.put(
+                "PolicyNews",
+                new ControlMessage.VersionedPolicy(3, "n2", "root@n2", 1_700_000_000_123L, "automation manual\n"));
+        all.put("PlanQuestion", new ControlMessage.PlanQuestion(20));
+        all.put("Stands", new ControlMessage.AvailabilityAnswer(21, availability()));
+        all.put(
+                "TermsQuestion",
+                new ControlMessage.TermsQuestion(
+                        23, 4711, new ProcessTerms.Change(Optional.of(ProcessTerms.Kind.OVERDUE), Optional.of(true))));
+        all.put("Termed", new ControlMessage.TermsAnswer(24, new ProcessTerms(ProcessTerms.Kind.URGENT, true)));
+        all.put("Planned", new ControlMessage.PlanAnswer(22, plan()));
+        return all;
+    }
+
+    private static NodeAvailability availability() {
+        return new NodeAvailability(
+                NodeAvailability.State.DRAINING,
+                "new memory",
+                "root@n2",
+                Instant.ofEpochMilli(1_700_000_000_123L),
+                2,
+                List.of("n1:7: it is stopped by a signal"));
+    }
+
+    private static DrainPlan plan() {
+        return new DrainPlan(
+                "n2",
+                List.of(new DrainPlan.Departure(KEY, "xz -T2", "n3", 65_536)),
+                List.of(new DrainPlan.BlockedProgram(new ProcessKey("n3", 99), "gdb", "it is traced")),
+                4,
+                0.75);
+    }
+
+    /** Returns a request of the move with this number; 0 reserves nothing. */
+    public static Reservation.Request request(long moveId) {
+        return new Reservation.Request(
+                KEY,
+                moveId,
+                10_000_000,
+                1000,
+                new Reservation.Cpu(List.of("avx2", "sse4_2"), List.of("fma"), true),
+                Optional.of(new MoveOrder.Motive("leaves a crowded node", 0.75, 1.5)),
+                "a");
+    }
+
+    private static ProtocolOffer offer() {
+        return new ProtocolOffer(new NodeRelease(1, 2, 3, 4), List.of("a", "b"), List.of("a"));
+    }
+
+    private static Reservation.Reply reply() {
+        return new Reservation.Reply(
+                List.of(Reason.note("slow", "größer")), "10.0.0.2", 7801, "00112233445566778899aabbccddeeff");
+    }
+
+    private static NodeReport report() {
+        HomeReport home = new HomeReport(
+                4711,
+                1000,
+                "ada",
+                "xz -T2",
+                "n2",
+                Residency.AWAY,
+                3,
+                2,
+                199.5,
+                2.5,
+                12.75,
+                65_536,
+                60_001,
+                3,
+                88,
+                1,
+                Optional.of("io_uring_setup"),
+                Optional.of(COST),
+                new ProcessTerms(ProcessTerms.Kind.OVERDUE, false));
+        Activity activity = new Activity(
+                5,
+                KEY,
+                "n1",
+                "n2",
+                MovePhase.STREAM,
+                10,
+                20,
+                30,
+                Optional.of(new MoveResult.RolledBack(BLOCKER)),
+                "leaves a crowded node");
+        return new NodeReport(
+                "n1",
+                1_700_000_000_000L,
+                42,
+                false,
+                "10.0.0.1:7801",
+                new NodeReading(1.5, 2_100, 0.875, 0.75, 2.25, 1L << 33, 1L << 32, 1.5, -1, 0.25, 0.125),
+                List.of(home),
+                List.of(new GuestReport(
+                        new ProcessKey("n3", 99),
+                        1,
+                        50.5,
+                        0.75,
+                        1.5,
+                        4096,
+                        7_001,
+                        new CallTraffic(1_500.5, 65_000.25, 0.125))),
+                List.of(activity),
+                6,
+                CpuFeatures.of(List.of("cx16", "avx2", "prefetchi")),
+                7,
+                availability(),
+                List.of(new Recommendation(
+                        KEY, "n1", "n2", "goes to a faster node", 12.5, 4_096, List.of("speed 1 here, 2 there"))),
+                "a",
+                List.of(),
+                0.5);
+    }
+}

@@ -1,0 +1,129 @@
+package org.fulcrum.runtime.cluster.codec;
+
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.ThreadMXBean;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Random;
+import org.fulcrum.testing.TestRun;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The encoded bytes of each kind of message. They must match the stored bytes. Incomplete, damaged and too long
+ * messages are also tested.
+ */
+class WireCodecTest {
+    private static final int DAMAGED_MESSAGES = 20_000;
+    private static final long MAX_ALLOCATED_BYTES = 1_000_000;
+
+    private final WireCodec codec = new WireCodec();
+
+    private static byte[] golden(String name) throws IOException {
+        Properties all = new Properties();
+        try (InputStream in = WireCodecTest.class.getResourceAsStream("/wire/control.properties")) {
+            all.load(new InputStreamReader(Objects.requireNonNull(in), StandardCharsets.UTF_8));
+        }
+        return HexFormat.of().parseHex(all.getProperty(name.replace(' ', '_'), ""));
+    }
+
+    @Test
+    void encodedMessagesHaveTheSameBytesAsInAllReleases() throws Exception {
+        for (Map.Entry<String, ControlMessage> sample : Samples.all().entrySet()) {
+            byte[] encoded = codec.encode(sample.getValue());
+            byte[] expected = golden(sample.getKey());
+            assertArrayEquals(
+                    expected,
+                    encoded,
+                    () -> sample.getKey() + " is now " + HexFormat.of().formatHex(encoded));
+            assertEquals(sample.getValue(), codec.decode(expected, 0, expected.length), sample.getKey());
+        }
+    }
+
+    @Test
+    void everyMessageHasAGoldenSample() {
+        long kinds =
+                Samples.all().values().stream().map(Object::getClass).distinct().count();
+        assertEquals(43, kinds);
+    }
+
+    @Test
+    void messageWithMissingOrExtraBytesIsRefused() throws Exception {
+        for (ControlMessage message : Samples.all().values()) {
+            byte[] whole = codec.encode(message);
+            for (int length = 0; length < whole.length; length++) {
+                int cut = length;
+                assertThrows(WireException.class, () -> codec.decode(whole, 0, cut));
+            }
+            byte[] longer = Arrays.copyOf(whole, whole.length + 1);
+            assertThrows(WireException.class, () -> codec.decode(longer, 0, longer.length));
+        }
+    }
+
+    /** Damaged bytes give a message or a WireException, never another exception. Decoding never needs much memory. */
+    @Test
+    void damagedMessageIsDecodedOrRefusedWithLittleMemory() throws Exception {
+        Random random = new Random(TestRun.seed());
+        ThreadMXBean memory = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        ControlMessage[] samples = Samples.all().values().toArray(ControlMessage[]::new);
+        for (int i = 0; i < DAMAGED_MESSAGES; i++) {
+            byte[] bytes = codec.encode(samples[random.nextInt(samples.length)]);
+            for (int changesLeft = 1 + random.nextInt(4); changesLeft > 0; changesLeft--) {
+                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+            }
+            long before = memory.getCurrentThreadAllocatedBytes();
+            try {
+                codec.decode(bytes, 0, bytes.length);
+            } catch (WireException refused) {
+                assertTrue(String.valueOf(refused.getMessage()).length() < 1000);
+            }
+            long used = memory.getCurrentThreadAllocatedBytes() - before;
+            assertTrue(
+                    used < MAX_ALLOCATED_BYTES,
+                    () -> used + " bytes for " + HexFormat.of().formatHex(bytes));
+        }
+    }
+
+    @Test
+    void tooLongMessageIsRefusedWithoutDecoding() {
+        byte[] large = new byte[WireCodec.MAX_BYTES + 1];
+        WireException refused = assertThrows(WireException.class, () -> codec.decode(large, 0, large.length));
+        assertEquals("the message has 65537 bytes, max is 65536", refused.getMessage());
+    }
+
+    @Test
+    void tooLongMessageIsNotEncoded() {
+        ControlMessage large = new ControlMessage.ErrorAnswer(1, "x", "y".repeat(WireCodec.MAX_BYTES));
+        assertThrows(WireException.class, () -> codec.encode(large));
+    }
+
+    @Test
+    void errorNamesTheUnknownNewerVersion() throws Exception {
+        byte[] bytes = codec.encode(new ControlMessage.MoveAccepted(1));
+        bytes[1] = 9;
+        WireException refused = assertThrows(WireException.class, () -> codec.decode(bytes, 0, bytes.length));
+        assertTrue(String.valueOf(refused.getMessage())
+                .contains("Accepted has version 9, but this node knows only version 1"));
+    }
+
+    @Test
+    void messageInsideLargerArrayIsDecoded() throws Exception {
+        ControlMessage message = new ControlMessage.MoveAccepted(77);
+        byte[] bytes = codec.encode(message);
+        byte[] larger = new byte[bytes.length + 20];
+        System.arraycopy(bytes, 0, larger, 10, bytes.length);
+        assertEquals(message, codec.decode(larger, 10, bytes.length));
+    }
+}

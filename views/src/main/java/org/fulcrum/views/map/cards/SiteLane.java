@@ -1,0 +1,63 @@
+package org.fulcrum.views.map.cards;
+
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.Zoom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import javafx.css.PseudoClass;
+import javafx.scene.Node;
+import javafx.scene.control.Label;
+import javafx.scene.layout.VBox;
+import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.table.ListSync;
+
+/** Lane of one site on the map: a header, and the site's nodes. If there is only one site, there is no header. */
+public final class SiteLane extends VBox {
+    private static final PseudoClass DETACHED = PseudoClass.getPseudoClass("detached");
+
+    /** Padding and border of a lane with a header, left and right together, in pixels. */
+    private static final double FRAME_WIDTH = 18;
+
+    private final Optional<LaneHeader> header;
+    private final CardGrid cardGrid;
+    private final TileGrid tileGrid;
+    private final Label emptyText = Controls.label("placeholder-text", "No information about the nodes of this site");
+    private NodeGrid grid;
+
+    public SiteLane(Optional<LaneHeader> header, CardGrid cardGrid, TileGrid tileGrid) {
+        super(6);
+        this.header = header;
+        this.cardGrid = cardGrid;
+        this.tileGrid = tileGrid;
+        this.grid = cardGrid;
+        header.ifPresent(head -> getStyleClass().add("site-lane"));
+    }
+
+    /** Shows the latest information about the site and its nodes, in a lane of the given width. */
+    public void show(MapModel.Lane lane, Zoom zoom, double width, int maxColumns) {
+        grid = zoom == Zoom.CARDS ? cardGrid : tileGrid;
+        if (zoom != Zoom.CARDS) {
+            cardGrid.getChildren().clear();
+        }
+        grid.show(lane.cards(), Math.max(0, width - (header.isPresent() ? FRAME_WIDTH : 0)), maxColumns);
+        List<Node> parts = new ArrayList<>(header.stream().toList());
+        parts.add(lane.cards().isEmpty() ? emptyText : grid);
+        ListSync.sync(getChildren(), parts);
+        lane.site().ifPresent(site -> {
+            header.ifPresent(head -> head.show(site));
+            pseudoClassStateChanged(DETACHED, !site.attached());
+        });
+    }
+
+    /** Returns the grid that the lane shows now. */
+    public NodeGrid grid() {
+        return grid;
+    }
+
+    /** Updates the ages that the header and the tiles show. */
+    public void updateAge(long sinceSnapshotMillis) {
+        header.ifPresent(head -> head.updateAge(sinceSnapshotMillis));
+        tileGrid.updateAge(sinceSnapshotMillis);
+    }
+}

@@ -1,0 +1,369 @@
+package org.fulcrum.views.map.model;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.Activity;
+import org.fulcrum.runtime.api.CpuSnapshot;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.NameOrder;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Model of the map: the shown snapshot grouped by node, the selected and the dragged programs, and the move orders that
+ * have not been answered yet. Does not use JavaFX. Calls one listener after every change.
+ */
+public final class MapModel {
+
+    /**
+     * A node and the programs that run on the node, sorted by home node and process ID.
+     *
+     * @param node latest information about the node; without figures if a dead node has been forgotten
+     * @param processes programs at home on the node, and guests from other nodes
+     * @param loss death of the node that nobody has dismissed yet
+     * @param trouble worst trouble of the node
+     */
+    public record Card(NodeSnapshot node, List<ProcessSnapshot> processes, Optional<NodeLoss> loss, Trouble trouble) {
+        public String name() {
+            return node.name();
+        }
+
+        public boolean isDown() {
+            return trouble == Trouble.DEAD || isNotResponding();
+        }
+
+        public boolean isNotResponding() {
+            return trouble == Trouble.NOT_RESPONDING;
+        }
+
+        /** Returns the state of a node that is down, for people. */
+        public String downWord() {
+            return loss.map(NodeLoss::word).orElse("");
+        }
+    }
+
+    /**
+     * A site and the cards of its nodes.
+     *
+     * @param site latest information about the site; empty if there is only one site
+     * @param cards cards of the site's nodes
+     */
+    public record Lane(Optional<SiteSnapshot> site, List<Card> cards) {
+        /** Returns the name of the site; empty if there is only one site. */
+        public String name() {
+            return site.map(SiteSnapshot::name).orElse("");
+        }
+    }
+
+    /**
+     * The programs that the user is dragging.
+     *
+     * @param programs latest information about the programs; not empty
+     * @param over name of the node under the mouse pointer
+     * @param preflight state of the preflight check for a move to that node
+     */
+    public record Drag(List<ProcessSnapshot> programs, Optional<String> over, Optional<Preflight> preflight) {
+        public List<ProcessKey> keys() {
+            return programs.stream().map(ProcessSnapshot::key).toList();
+        }
+    }
+
+    private final NodeOrder order = new NodeOrder();
+    private final Set<ProcessKey> ordered = new HashSet<>();
+    private final Set<ProcessKey> selected = new LinkedHashSet<>();
+    private final Map<ProcessKey, Activity> activeMoves = new HashMap<>();
+    private final Set<ProcessKey> movedByPeople = new HashSet<>();
+    private @Nullable SnapshotIndex live;
+    private @Nullable SnapshotIndex past;
+    private List<Lane> lanes = List.of();
+    private List<Card> cards = List.of();
+    private @Nullable Drag drag;
+    private @Nullable Zoom chosenZoom;
+    private boolean byTrouble = true;
+    private boolean pointerOnMap;
+    private Runnable listener = () -> {};
+
+    /** Sets the listener that is called after every change. */
+    public void onChange(Runnable newListener) {
+        listener = newListener;
+    }
+
+    /** Applies a new snapshot. Selected and dragged programs that have ended or are lost are dropped. */
+    public void apply(SnapshotIndex latest) {
+        live = latest;
+        activeMoves.clear();
+        movedByPeople.clear();
+        for (Activity move : latest.snapshot().activities()) {
+            if (move.result().isEmpty()) {
+                activeMoves.putIfAbsent(move.process(), move);
+            }
+            if (move.reason().isEmpty()) {
+                movedByPeople.add(move.process());
+            }
+        }
+        selected.removeIf(key -> process(key).isEmpty());
+        Drag before = drag;
+        if (before != null) {
+            List<ProcessSnapshot> left = processes(before.keys());
+            drag = left.isEmpty() ? null : new Drag(left, before.over(), before.preflight());
+        }
+        regroup();
+    }
+
+    /** Shows the cluster as it was at an earlier time; an empty value returns to the present. */
+    public void showPast(Optional<SnapshotIndex> earlier) {
+        past = earlier.orElse(null);
+        regroup();
+    }
+
+    private void regroup() {
+        shown().ifPresent(cluster -> {
+            // During a drag, no node may take the place of the target.
+            List<Card> byName = drag != null
+                    ? cards.stream()
+                            .map(old -> cardOf(cluster, cluster.node(old.name()).orElse(old.node())))
+                            .toList()
+                    : cardsOf(cluster);
+            List<Card> arranged = order.arrange(
+                    byName,
+                    byTrouble && zoomFor(byName.size()) != Zoom.CARDS,
+                    pointerOnMap || drag != null,
+                    cluster.snapshot().takenAt().toEpochMilli());
+            lanes = lanesOf(cluster.snapshot().sites(), arranged);
+            cards = lanes.stream().flatMap(lane -> lane.cards().stream()).toList();
+        });
+        listener.run();
+    }
+
+    private static List<Card> cardsOf(SnapshotIndex cluster) {
+        List<NodeSnapshot> nodes = new ArrayList<>(cluster.nodes());
+        for (NodeLoss loss : cluster.snapshot().losses()) {
+            NodeSnapshot forgotten = withoutFigures(loss);
+            int at = Collections.binarySearch(
+                    nodes, forgotten, Comparator.comparing(NodeSnapshot::name, NameOrder.INSTANCE));
+            if (at < 0) {
+                nodes.add(-at - 1, forgotten);
+            }
+        }
+        return nodes.stream().map(node -> cardOf(cluster, node)).toList();
+    }
+
+    private static Card cardOf(SnapshotIndex cluster, NodeSnapshot node) {
+        Optional<NodeLoss> loss = cluster.loss(node.name());
+        return new Card(node, cluster.programsOn(node.name()), loss, Trouble.of(node, loss));
+    }
+
+    private static NodeSnapshot withoutFigures(NodeLoss loss) {
+        return new NodeSnapshot(
+                loss.node(),
+                "",
+                false,
+                false,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                -1,
+                -1,
+                -1,
+                -1,
+                0,
+                0,
+                CpuSnapshot.NONE,
+                NodeAvailability.OPEN,
+                loss.site(),
+                "",
+                Optional.empty(),
+                Freshness.SILENT_MILLIS);
+    }
+
+    private static List<Lane> lanesOf(List<SiteSnapshot> sites, List<Card> all) {
+        if (sites.size() < 2) {
+            return List.of(new Lane(Optional.empty(), all));
+        }
+        Map<String, List<Card>> bySite =
+                all.stream().collect(Collectors.groupingBy(card -> card.node().site()));
+        return sites.stream()
+                .map(site -> new Lane(Optional.of(site), bySite.getOrDefault(site.name(), List.of())))
+                .toList();
+    }
+
+    /** Returns the snapshot that the map shows; empty before the first snapshot. */
+    public Optional<SnapshotIndex> shown() {
+        return Optional.ofNullable(past == null ? live : past);
+    }
+
+    /** Returns whether the map shows an earlier time. The map then takes no orders. */
+    public boolean showsPast() {
+        return past != null;
+    }
+
+    /** Returns the zoom that the user has chosen, or else the zoom that suits the number of nodes. */
+    public Zoom zoom() {
+        return zoomFor(cards.size());
+    }
+
+    /** Chooses the zoom. */
+    public void zoom(Zoom chosen) {
+        chosenZoom = chosen;
+        regroup();
+    }
+
+    private Zoom zoomFor(int nodes) {
+        return chosenZoom == null ? Zoom.forNodes(nodes) : chosenZoom;
+    }
+
+    /** Returns whether tiles are sorted by trouble. Cards are always sorted by name. */
+    public boolean sortsByTrouble() {
+        return byTrouble;
+    }
+
+    public void sortByTrouble(boolean trouble) {
+        byTrouble = trouble;
+        regroup();
+    }
+
+    /** Records whether the mouse pointer is over the nodes, which then keep their places. */
+    public void pointerOnMap(boolean inside) {
+        pointerOnMap = inside;
+    }
+
+    /** Returns one lane per site, the local site first. If there is only one site, its lane has no name. */
+    public List<Lane> lanes() {
+        return lanes;
+    }
+
+    /** Returns the site with the given name. */
+    public Optional<SiteSnapshot> site(String name) {
+        return shown().stream()
+                .flatMap(cluster -> cluster.snapshot().sites().stream())
+                .filter(site -> site.name().equals(name))
+                .findFirst();
+    }
+
+    /** Returns the name of the site to which a node belongs; empty if that is the local site. */
+    public Optional<String> otherSite(String node) {
+        return card(node)
+                .flatMap(card -> site(card.node().site()))
+                .filter(site -> !site.local())
+                .map(SiteSnapshot::name);
+    }
+
+    /** Returns the cards of all nodes, dead nodes included, in the order of the map. */
+    public List<Card> cards() {
+        return cards;
+    }
+
+    public Optional<Card> card(String node) {
+        return cards.stream().filter(card -> card.name().equals(node)).findFirst();
+    }
+
+    /** Returns the nodes to which a program could be sent now. */
+    public List<NodeSnapshot> targets() {
+        return live == null
+                ? List.of()
+                : live.nodes().stream().filter(node -> !isDown(node.name())).toList();
+    }
+
+    boolean isDown(String node) {
+        return live != null && live.isDown(node);
+    }
+
+    String downWord(String node) {
+        return live == null ? "" : live.downWord(node);
+    }
+
+    boolean isLost(ProcessKey key) {
+        return live != null && live.lostPrograms().containsKey(key);
+    }
+
+    /** Returns the programs whose node is not in the cluster. */
+    public List<ProcessSnapshot> processesOnAbsentNodes() {
+        return shown().map(SnapshotIndex::programsOnAbsentNodes).orElse(List.of());
+    }
+
+    /** Returns a program as it is now; empty if it has ended or is lost. */
+    public Optional<ProcessSnapshot> process(ProcessKey key) {
+        return Optional.ofNullable(live)
+                .flatMap(cluster -> cluster.snapshot().process(key).filter(p -> !cluster.isLost(p)));
+    }
+
+    /** Returns those of the programs that still run. */
+    public List<ProcessSnapshot> processes(List<ProcessKey> keys) {
+        return keys.stream().flatMap(key -> process(key).stream()).toList();
+    }
+
+    /** Returns the current move of a program; empty if the program is not moving. */
+    public Optional<Activity> move(ProcessKey key) {
+        return Optional.ofNullable(activeMoves.get(key));
+    }
+
+    /** Returns whether a program is moving or has been ordered to move. */
+    public boolean isMoving(ProcessKey key) {
+        return ordered.contains(key) || activeMoves.containsKey(key);
+    }
+
+    /** Returns whether a person has selected a program or has moved it recently. Such a program gets a chip first. */
+    public boolean isOfInterest(ProcessKey key) {
+        return selected.contains(key) || ordered.contains(key) || movedByPeople.contains(key);
+    }
+
+    /** Records that programs have been ordered to move, or that their orders have been answered. */
+    void ordered(List<ProcessKey> keys, boolean pending) {
+        keys.forEach(pending ? ordered::add : ordered::remove);
+        listener.run();
+    }
+
+    public boolean isSelected(ProcessKey key) {
+        return selected.contains(key);
+    }
+
+    /** Selects exactly these programs. */
+    public void select(List<ProcessKey> keys) {
+        selected.clear();
+        selected.addAll(keys);
+        listener.run();
+    }
+
+    /** Adds a program to the selection, or removes it. */
+    public void toggle(ProcessKey key) {
+        if (!selected.remove(key)) {
+            selected.add(key);
+        }
+        listener.run();
+    }
+
+    /** Returns the programs that a command on a chip is meant for: the selection, if the chip belongs to it. */
+    public List<ProcessKey> groupOf(ProcessKey key) {
+        return selected.contains(key) ? List.copyOf(selected) : List.of(key);
+    }
+
+    /** Returns the dragged programs; empty if there is no drag. */
+    public Optional<Drag> drag() {
+        return Optional.ofNullable(drag);
+    }
+
+    /** Sets the dragged programs; null ends the drag. */
+    void drag(@Nullable Drag next) {
+        drag = next;
+        listener.run();
+    }
+}
