@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -155,6 +155,6 @@ public final class Samples {
     }
 
     public static MoveResult moved(String from, String to) {
-        return new MoveResult.Moved(new LastMove(from, to, 96L << 20, 412, 38.5));
+        return new MoveResult.Moved(new MoveCost(from, to, 96L << 20, 412, 38.5));
     }
 }

@@ -12,7 +12,7 @@ import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.CpuSnapshot;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -218,7 +218,7 @@ final class GeneratedCluster {
                 .filter(node -> count(node + DRAINING + 1) > 2)
                 .mapToObj(i -> {
                     int node = i + DRAINING + 1;
-                    MoveResult moved = new MoveResult.Moved(new LastMove(name(0), name(node), 96 * MIB, 412, 38.5));
+                    MoveResult moved = new MoveResult.Moved(new MoveCost(name(0), name(node), 96 * MIB, 412, 38.5));
                     return new Activity(
                             i,
                             new ProcessKey(name(0), pid(node, 2)),

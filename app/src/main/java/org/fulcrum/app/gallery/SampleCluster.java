@@ -10,7 +10,7 @@ import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.CpuSnapshot;
 import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -236,8 +236,8 @@ final class SampleCluster {
                 ProcessTerms.DEFAULT);
     }
 
-    private static LastMove cost(String from, String to, long bytes) {
-        return new LastMove(from, to, bytes, 412, 38.5);
+    private static MoveCost cost(String from, String to, long bytes) {
+        return new MoveCost(from, to, bytes, 412, 38.5);
     }
 
     private static List<Activity> activities() {

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 /** The outcome of a move. A failed move is also reported as a value, not as an exception. */
 public sealed interface MoveResult {
     /** The process runs at the target. */
-    record Moved(LastMove cost) implements MoveResult {}
+    record Moved(MoveCost cost) implements MoveResult {}
 
     /** The move did not start because the order or preflight did not allow it. The process was not changed. */
     record Refused(List<Reason> reasons) implements MoveResult {

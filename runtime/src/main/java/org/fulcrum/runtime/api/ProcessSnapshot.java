@@ -43,5 +43,5 @@ public record ProcessSnapshot(
         CallTraffic calls,
         int homecomings,
         Optional<String> lastHomecomingCause,
-        Optional<LastMove> lastMove,
+        Optional<MoveCost> lastMove,
         ProcessTerms terms) {}

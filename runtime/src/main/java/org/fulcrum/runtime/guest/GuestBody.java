@@ -5,7 +5,7 @@ import org.fulcrum.runtime.guest.marshal.CallMarshal;
 import org.fulcrum.runtime.guest.pending.CallMeter;
 import org.fulcrum.runtime.guest.link.CommandQueue;
 import org.fulcrum.runtime.guest.link.ExitReport;
-import org.fulcrum.runtime.guest.link.HomeLine;
+import org.fulcrum.runtime.guest.link.HomeLink;
 import org.fulcrum.runtime.guest.link.LinkedBody;
 import org.fulcrum.runtime.guest.running.NotificationLoop;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
@@ -43,7 +43,7 @@ public final class GuestBody implements LinkedBody {
     private final GuestBodies host;
     private final BodyConstruction construction;
     private final BodyCapture capture;
-    private final HomeLine home;
+    private final HomeLink home;
     private final ExitReport exitReport;
     private final ThreadIds threads = new ThreadIds();
     private volatile @Nullable Session session;
@@ -54,7 +54,7 @@ public final class GuestBody implements LinkedBody {
 
     GuestBody(GuestBodies host, AdmittedGuest admitted, MemoryPromises.Promise promise, FrameStream stream) {
         this.host = host;
-        home = new HomeLine(this, residency, host.server(), stream);
+        home = new HomeLink(this, residency, host.server(), stream);
         exitReport = new ExitReport(home);
         construction = new BodyConstruction(host, admitted, promise, commands, home.token());
         capture = new BodyCapture(host, residency);

@@ -28,7 +28,7 @@ final class CallService implements AutoCloseable {
     private final Deputy deputy;
     private final FrameStream stream;
     private final BorrowedDescriptors borrowedDescriptors;
-    private final OwnDescriptors ownDescriptors;
+    private final RuntimeDescriptors ownDescriptors;
     private final Epoll epoll;
     private final AtomicLong calls;
     private final ResultWriter results;
@@ -72,7 +72,7 @@ final class CallService implements AutoCloseable {
         this.epoll = epoll;
         this.calls = calls;
         this.fileSizeLimit = fileSizeLimit;
-        ownDescriptors = new OwnDescriptors(deputy);
+        ownDescriptors = new RuntimeDescriptors(deputy);
         results = new ResultWriter(stream, deputy.mirrors(), store, readiness, signalfdSignals);
         mappedFiles = new MappedFiles(deputy.mirrors(), files, results);
         mirrorCalls = new MirrorCalls(deputy.mirrors(), results, settings);

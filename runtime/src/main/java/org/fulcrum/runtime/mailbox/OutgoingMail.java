@@ -61,7 +61,7 @@ final class OutgoingMail implements AutoCloseable {
     }
 
     private void run() {
-        Route route = new Route(office, query);
+        MailboxSearch route = new MailboxSearch(office, query);
         long pause = FIRST_PAUSE_MILLIS;
         try {
             while (isWanted()) {
@@ -78,7 +78,7 @@ final class OutgoingMail implements AutoCloseable {
         }
     }
 
-    private boolean carry(Route.SearchResult found) {
+    private boolean carry(MailboxSearch.SearchResult found) {
         if (found.code() == MailboxLocation.Code.ENDED) {
             fail(Fault.ENDED, receiver + " has ended");
         }
@@ -158,7 +158,7 @@ final class OutgoingMail implements AutoCloseable {
             Thread.ofPlatform()
                     .daemon()
                     .name("connection to " + receiver)
-                    .start(() -> new Route(office, query).find().stream().ifPresent(this::offerExpress));
+                    .start(() -> new MailboxSearch(office, query).find().stream().ifPresent(this::offerExpress));
         }
     }
 

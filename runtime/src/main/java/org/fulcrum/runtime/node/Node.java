@@ -59,7 +59,7 @@ import org.fulcrum.runtime.scheduling.SiteDetachment;
 import org.fulcrum.runtime.scheduling.Steering;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Credentials;
-import org.fulcrum.runtime.security.People;
+import org.fulcrum.runtime.security.RoleResolver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,7 +130,7 @@ public final class Node implements AutoCloseable {
         NodeConfig config = liveConfig.current();
         long incarnation = System.currentTimeMillis();
         PolicyKeeper policy = policyKeeper(config);
-        People people = new People(
+        RoleResolver people = new RoleResolver(
                 credentials.self(), () -> liveConfig.current().security().roles(), new SystemAccounts()::find);
         credentials.forbid(
                 holder -> !holder.equals(people.self()) && policy.forbidden().contains(holder.name())

@@ -8,7 +8,7 @@ import org.fulcrum.runtime.job.JobReception;
 import org.fulcrum.runtime.linux.sys.ActiveTimeouts;
 import org.fulcrum.runtime.linux.measure.CpuInfo;
 import org.fulcrum.runtime.move.rules.EngineSettings;
-import org.fulcrum.runtime.move.LiveEngine;
+import org.fulcrum.runtime.move.NodeEngine;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.config.ProgramDirectory;
@@ -24,7 +24,7 @@ final class Wiring {
         ActiveTimeouts.set(config.timeouts());
         CpuFeatures cpu = CpuInfo.features().without(config.cpuHide());
         Path programs = ProgramDirectory.of(config);
-        LiveEngine engine = LiveEngine.start(
+        NodeEngine engine = NodeEngine.start(
                 new EngineSettings(
                         config.name(),
                         config.cluster(),

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.message.NodeReport;
@@ -76,7 +76,7 @@ public final class PeerEstimates {
     }
 
     /** Stores how fast a finished move from this node transferred memory. */
-    synchronized void addMeasurement(LastMove cost) {
+    synchronized void addMeasurement(MoveCost cost) {
         throughput.addMeasurement(cost);
     }
 

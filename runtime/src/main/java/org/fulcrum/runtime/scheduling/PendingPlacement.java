@@ -42,7 +42,7 @@ final class PendingPlacement {
     private final Optional<String> launcher;
     private final long sinceNanos;
     private final long ticksBefore;
-    private final StartPhase startPhase = new StartPhase();
+    private final LoadingDetector startPhase = new LoadingDetector();
     private long usedMillis;
     private long startNanos;
     private int retries;

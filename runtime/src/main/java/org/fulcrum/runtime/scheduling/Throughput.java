@@ -2,7 +2,7 @@ package org.fulcrum.runtime.scheduling;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.core.balance.Pace;
 
 /**
@@ -50,7 +50,7 @@ final class Throughput {
     };
 
     /** Updates the throughput after a move has ended. */
-    void addMeasurement(LastMove cost) {
+    void addMeasurement(MoveCost cost) {
         if (cost.bytes() < MIN_BYTES || cost.frozenMillis() < MIN_FROZEN_PART * cost.totalMillis()) {
             return;
         }

@@ -14,7 +14,7 @@ final class BaselinePolicies {
     /** Starts each job on its home node. */
     record Home() implements Policy {
         @Override
-        public int place(Simulation cluster, Jobs.Job job) {
+        public int place(Simulation cluster, JobGenerator.Job job) {
             return job.node();
         }
     }
@@ -24,7 +24,7 @@ final class BaselinePolicies {
         private int next;
 
         @Override
-        public int place(Simulation cluster, Jobs.Job job) {
+        public int place(Simulation cluster, JobGenerator.Job job) {
             for (int i = 0; i < cluster.nodes().size(); i++) {
                 int node = next++ % cluster.nodes().size();
                 if (cluster.acceptsProcesses(node)) {
@@ -43,7 +43,7 @@ final class BaselinePolicies {
         }
 
         @Override
-        public int place(Simulation cluster, Jobs.Job job) {
+        public int place(Simulation cluster, JobGenerator.Job job) {
             NodeView home = cluster.measured(job.node());
             double lowest = home.canRunProcesses() ? home.loadPerCore() : Double.POSITIVE_INFINITY;
             int best = job.node();
@@ -61,7 +61,7 @@ final class BaselinePolicies {
     /** Chooses the less loaded of two random nodes, according to their current load. */
     record PowerOfTwo(SplittableRandom random) implements Policy {
         @Override
-        public int place(Simulation cluster, Jobs.Job job) {
+        public int place(Simulation cluster, JobGenerator.Job job) {
             int one = open(cluster, job.node());
             int other = open(cluster, job.node());
             return cluster.measured(one).loadPerCore()

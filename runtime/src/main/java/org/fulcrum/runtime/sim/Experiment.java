@@ -93,7 +93,7 @@ public final class Experiment {
     public static Rows rows(ScenarioFile file, long seed) {
         List<Row> rows = new ArrayList<>();
         for (Scenario scenario : file.variants()) {
-            List<Jobs.Job> jobs = Jobs.create(scenario, seed);
+            List<JobGenerator.Job> jobs = JobGenerator.create(scenario, seed);
             double optimal = 0;
             for (double end : OptimalBound.ends(scenario, jobs)) {
                 optimal = Math.max(optimal, end);
@@ -108,7 +108,7 @@ public final class Experiment {
     /** Runs a scenario under a policy. If the scenario has a variable, uses only the first value of the variable. */
     public static Outcome run(ScenarioFile file, String policy, long seed, LongSupplier stopwatch) {
         Scenario scenario = file.variants().getFirst();
-        return run(scenario, Jobs.create(scenario, seed), policy, seed, stopwatch);
+        return run(scenario, JobGenerator.create(scenario, seed), policy, seed, stopwatch);
     }
 
     /**
@@ -192,7 +192,7 @@ public final class Experiment {
     }
 
     private static Outcome run(
-            Scenario scenario, List<Jobs.Job> jobs, String policy, long seed, LongSupplier stopwatch) {
+            Scenario scenario, List<JobGenerator.Job> jobs, String policy, long seed, LongSupplier stopwatch) {
         return new Simulation(scenario, jobs, policy, seed, stopwatch).run(policy);
     }
 }

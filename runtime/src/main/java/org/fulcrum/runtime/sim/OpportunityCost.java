@@ -66,7 +66,7 @@ final class OpportunityCost implements Policy {
     }
 
     @Override
-    public int place(Simulation cluster, Jobs.Job job) {
+    public int place(Simulation cluster, JobGenerator.Job job) {
         Parameters parameters = cluster.settings().parameters();
         if (!parameters.automation().placesProcesses()) {
             return job.node();

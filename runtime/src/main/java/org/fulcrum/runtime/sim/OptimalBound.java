@@ -32,14 +32,14 @@ final class OptimalBound {
         }
     }
 
-    private record Ending(double served, Jobs.Job job) {}
+    private record Ending(double served, JobGenerator.Job job) {}
 
     /** Returns the end time of each job in seconds, by job number. */
-    static double[] ends(Scenario scenario, List<Jobs.Job> jobs) {
+    static double[] ends(Scenario scenario, List<JobGenerator.Job> jobs) {
         return new OptimalBound(scenario).run(jobs);
     }
 
-    private double[] run(List<Jobs.Job> jobs) {
+    private double[] run(List<JobGenerator.Job> jobs) {
         double[] ends = new double[jobs.size()];
         PriorityQueue<Ending> active = new PriorityQueue<>((a, b) -> Double.compare(a.served, b.served));
         double now = 0;
@@ -59,7 +59,7 @@ final class OptimalBound {
                 demand -= first.job.cpu();
                 ends[first.job.number()] = now;
             } else {
-                Jobs.Job job = jobs.get(next++);
+                JobGenerator.Job job = jobs.get(next++);
                 active.add(new Ending(served + job.work(), job));
                 demand += job.cpu();
             }

@@ -53,7 +53,7 @@ public record Outcome(
 
     static Outcome of(
             String policy,
-            List<Jobs.Job> jobs,
+            List<JobGenerator.Job> jobs,
             List<SimProcess> processes,
             double lastEnd,
             RunStatistics tally,

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
  */
 interface Policy {
     /** Returns the number of the node on which a job starts. */
-    int place(Simulation cluster, Jobs.Job job);
+    int place(Simulation cluster, JobGenerator.Job job);
 
     /**
      * Returns true if the policy needs heartbeats and gossip between the nodes. Otherwise, the simulation omits both.

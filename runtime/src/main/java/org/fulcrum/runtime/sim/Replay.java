@@ -26,7 +26,7 @@ import org.fulcrum.runtime.core.balance.ProcessView;
  * @param carriedOut number of these decisions that the nodes carried out automatically; the others were recommendations
  */
 public record Replay(
-        Scenario scenario, List<Jobs.Job> jobs, int nodesRecorded, double seconds, int decisions, int carriedOut) {
+        Scenario scenario, List<JobGenerator.Job> jobs, int nodesRecorded, double seconds, int decisions, int carriedOut) {
     /** Max time between two heartbeats that is simulated, in seconds. It is unknown what happened in a longer gap. */
     public static final double MAX_GAP_SECONDS = 600;
 
@@ -271,8 +271,8 @@ public record Replay(
                             defaults.parameters()));
         }
 
-        private List<Jobs.Job> jobs() {
-            List<Jobs.Job> jobs = new ArrayList<>();
+        private List<JobGenerator.Job> jobs() {
+            List<JobGenerator.Job> jobs = new ArrayList<>();
             for (RecordedProcess seen : processes.values()) {
                 if (seen.worked()) {
                     jobs.add(job(seen, jobs.size()));
@@ -284,10 +284,10 @@ public record Replay(
             return jobs;
         }
 
-        private Jobs.Job job(RecordedProcess seen, int number) {
+        private JobGenerator.Job job(RecordedProcess seen, int number) {
             ProcessView p = seen.last;
             int starts = numbers.getOrDefault(seen.node, 0);
-            return new Jobs.Job(
+            return new JobGenerator.Job(
                     number,
                     seen.at,
                     numbers.getOrDefault(p.home(), starts),

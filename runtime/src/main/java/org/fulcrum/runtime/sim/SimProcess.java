@@ -11,7 +11,7 @@ final class SimProcess {
     /** Memory of a process directly after its start, in bytes. */
     static final long FIRST_BYTES = 8_000_000;
 
-    final Jobs.Job job;
+    final JobGenerator.Job job;
     final Scenario.Node home;
     private final String id;
     int node;
@@ -28,7 +28,7 @@ final class SimProcess {
 
     double endedAt = Double.NaN;
 
-    SimProcess(Jobs.Job job, Scenario.Node home, double now) {
+    SimProcess(JobGenerator.Job job, Scenario.Node home, double now) {
         this.job = job;
         this.home = home;
         id = home.name() + ":" + job.number();

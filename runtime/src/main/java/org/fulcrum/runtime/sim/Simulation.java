@@ -26,7 +26,7 @@ final class Simulation {
     private static final double FORK_ROUNDING_SECONDS = 1e-4;
 
     private final Scenario scenario;
-    private final List<Jobs.Job> jobs;
+    private final List<JobGenerator.Job> jobs;
     private final List<SimNode> nodes = new ArrayList<>();
     private final Map<String, Integer> numbers = new HashMap<>();
     private final List<SimProcess> processes = new ArrayList<>();
@@ -57,7 +57,7 @@ final class Simulation {
      *
      * @param stopwatch clock in nanoseconds, for measuring the time of decisions; {@code () -> 0} to measure nothing
      */
-    Simulation(Scenario scenario, List<Jobs.Job> jobs, String policyName, long seed, LongSupplier stopwatch) {
+    Simulation(Scenario scenario, List<JobGenerator.Job> jobs, String policyName, long seed, LongSupplier stopwatch) {
         this.scenario = scenario;
         this.jobs = jobs;
         this.stopwatch = stopwatch;
@@ -217,7 +217,7 @@ final class Simulation {
     }
 
     private void start(int number) {
-        Jobs.Job job = jobs.get(number);
+        JobGenerator.Job job = jobs.get(number);
         int startNode = job.placedByPolicy() ? policy.place(this, job) : job.startNode();
         if (job.behavior().hasBestHome()) {
             job = job.with(number, startNode);

@@ -3,7 +3,7 @@
  * compare policies, and tests use it to check decisions.
  *
  * <p>A {@link org.fulcrum.runtime.sim.Scenario} describes the cluster and its jobs.
- * {@link org.fulcrum.runtime.sim.ScenarioFile} reads a scenario from a text. {@link org.fulcrum.runtime.sim.Jobs}
+ * {@link org.fulcrum.runtime.sim.ScenarioFile} reads a scenario from a text. {@link org.fulcrum.runtime.sim.JobGenerator}
  * creates the jobs before the simulation starts, so that every {@link org.fulcrum.runtime.sim.Policy} gets the same
  * jobs. {@link org.fulcrum.runtime.sim.Simulation} runs the scenario. It is event-driven and single-threaded, and the
  * same seed always gives the same result. {@link org.fulcrum.runtime.sim.GossipModel} simulates what nodes know about

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -64,12 +64,12 @@ public final class ScriptedEngine implements Engine {
         this.peers = peers;
     }
 
-    public static ProcessStatus process(String home, int pid, int uid, String node, Optional<LastMove> lastMove) {
+    public static ProcessStatus process(String home, int pid, int uid, String node, Optional<MoveCost> lastMove) {
         return process(home, pid, uid, node, home.equals(node) ? Residency.AT_HOME : Residency.AWAY, lastMove);
     }
 
     static ProcessStatus process(
-            String home, int pid, int uid, String node, Residency residency, Optional<LastMove> lastMove) {
+            String home, int pid, int uid, String node, Residency residency, Optional<MoveCost> lastMove) {
         int moves = lastMove.isPresent() ? 1 : 0;
         return new ProcessStatus(
                 new ProcessKey(home, pid),
@@ -193,7 +193,7 @@ public final class ScriptedEngine implements Engine {
             Reason reason = Reason.blocker(unreachable.code(), String.valueOf(unreachable.getMessage()));
             return CompletableFuture.completedFuture(new MoveResult.Refused(List.of(reason)));
         }
-        LastMove cost = new LastMove(self, node, 1_000_000, 40, 12.5);
+        MoveCost cost = new MoveCost(self, node, 1_000_000, 40, 12.5);
         return movesMayEnd.thenApply(nothing -> {
             homes.replaceAll(p -> p.key().pid() == pid ? process(self, pid, uid, node, Optional.of(cost)) : p);
             listener.accept(this);

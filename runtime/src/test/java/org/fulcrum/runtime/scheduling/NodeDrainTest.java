@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -256,7 +256,7 @@ class NodeDrainTest {
     void nextMoveStartsAsSoonAsOneHasEnded() throws Exception {
         NodeDrain drain = orderDrainOf(10, 11, 12);
         assertEquals(NodeDrain.MAX_IN_FLIGHT, startedMoves.size());
-        startedMoves.values().iterator().next().complete(new MoveResult.Moved(new LastMove("n1", "n2", 1, 1, 1)));
+        startedMoves.values().iterator().next().complete(new MoveResult.Moved(new MoveCost("n1", "n2", 1, 1, 1)));
         assertEquals(3, startedMoves.size(), drain.availability()::toString);
     }
 

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -79,7 +79,7 @@ class PlacementTest {
             return CompletableFuture.completedFuture(
                     fullNodes.contains(node)
                             ? new MoveResult.Refused(List.of(Reason.blocker(refusalCode, node + " is full")))
-                            : new MoveResult.Moved(new LastMove("n1", node, 1, 1, 1)));
+                            : new MoveResult.Moved(new MoveCost("n1", node, 1, 1, 1)));
         }
 
         @Override

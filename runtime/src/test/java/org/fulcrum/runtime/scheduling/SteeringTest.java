@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.api.CallTraffic;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -334,7 +334,7 @@ class SteeringTest {
         setIdleReports("n2");
         runTwoRounds(crowded(NodeAvailability.OPEN));
         OrderedMove sent = orders.getFirst();
-        sent.end().complete(new MoveResult.Moved(new LastMove("n1", "n2", 1, 1, 1)));
+        sent.end().complete(new MoveResult.Moved(new MoveCost("n1", "n2", 1, 1, 1)));
         clock.addAndGet(PaceFeedback.CHECK_AFTER_MILLIS + 1);
         // Node n2 reports that it is nearly idle, but the guest gets only a tenth of a processor.
         setReport(report(

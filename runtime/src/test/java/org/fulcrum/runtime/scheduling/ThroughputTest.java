@@ -3,7 +3,7 @@ package org.fulcrum.runtime.scheduling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.junit.jupiter.api.Test;
 
 class ThroughputTest {
@@ -11,8 +11,8 @@ class ThroughputTest {
 
     private final Throughput throughput = new Throughput();
 
-    private static LastMove move(String to, long bytes, double millis) {
-        return new LastMove("n1", to, bytes, millis, millis);
+    private static MoveCost move(String to, long bytes, double millis) {
+        return new MoveCost("n1", to, bytes, millis, millis);
     }
 
     @Test
@@ -43,7 +43,7 @@ class ThroughputTest {
 
     @Test
     void moveThatWasSlowBeforeTheFreezeIsNotMeasured() {
-        throughput.addMeasurement(new LastMove("n1", "n2", 23_000_000, 2_100, 1_200));
+        throughput.addMeasurement(new MoveCost("n1", "n2", 23_000_000, 2_100, 1_200));
         assertEquals(Throughput.ASSUMED_BYTES_PER_SECOND, throughput.to("n2"));
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class MemberTableGossipTest {
     private static Outcome run(Scenario scenario, long seed) {
-        return new Simulation(scenario, Jobs.create(scenario, seed), "ours", seed, () -> 0).run("ours");
+        return new Simulation(scenario, JobGenerator.create(scenario, seed), "ours", seed, () -> 0).run("ours");
     }
 
     private static Outcome run(String text, String gossip) throws InvalidLineException {

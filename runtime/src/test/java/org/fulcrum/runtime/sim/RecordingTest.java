@@ -322,13 +322,13 @@ class RecordingTest {
                         List.of());
             }
         }
-        List<Jobs.Job> jobs = Replay.of(Recording.read(List.of(file))).jobs();
+        List<JobGenerator.Job> jobs = Replay.of(Recording.read(List.of(file))).jobs();
         assertEquals(
                 List.of(false, true, false),
-                jobs.stream().map(Jobs.Job::placedByPolicy).toList());
+                jobs.stream().map(JobGenerator.Job::placedByPolicy).toList());
         assertEquals(
                 List.of(0.0, 10.0, 10.0),
-                jobs.stream().map(Jobs.Job::startSeconds).toList());
+                jobs.stream().map(JobGenerator.Job::startSeconds).toList());
         assertEquals(20, jobs.get(0).work(), 1e-6);
         assertEquals(10.4, jobs.get(1).work(), 1e-6);
         assertEquals(10, jobs.get(2).work(), 1e-6, "y:3 arrived from another node after 510 s of work");

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.fulcrum.runtime.api.Activity;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 
@@ -67,7 +67,7 @@ public final class ReportBudget {
                 + h.lastMove().map(ReportBudget::size).orElse(0);
     }
 
-    private static int size(LastMove m) {
+    private static int size(MoveCost m) {
         return MOVE_NUMBER_BYTES + bytes(m.from()) + bytes(m.to());
     }
 

@@ -6,7 +6,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.time.Instant;
 import java.util.List;
 import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -82,7 +82,7 @@ final class WireParts {
         return WireFields.list(in, MIN_REASON_BYTES, WireParts::reason);
     }
 
-    static void lastMove(Output out, LastMove move) {
+    static void lastMove(Output out, MoveCost move) {
         WireFields.text(out, move.from());
         WireFields.text(out, move.to());
         out.writeLong(move.bytes());
@@ -90,8 +90,8 @@ final class WireParts {
         out.writeDouble(move.frozenMillis());
     }
 
-    static LastMove lastMove(Input in) {
-        return new LastMove(WireFields.text(in), WireFields.text(in), in.readLong(), in.readDouble(), in.readDouble());
+    static MoveCost lastMove(Input in) {
+        return new MoveCost(WireFields.text(in), WireFields.text(in), in.readLong(), in.readDouble(), in.readDouble());
     }
 
     static void verdict(Output out, Verdict verdict) {

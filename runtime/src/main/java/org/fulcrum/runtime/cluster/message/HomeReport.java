@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.cluster.message;
 
 import java.util.Optional;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
 
@@ -46,7 +46,7 @@ public record HomeReport(
         long forwardedCalls,
         int homecomings,
         Optional<String> lastHomecomingCause,
-        Optional<LastMove> lastMove,
+        Optional<MoveCost> lastMove,
         ProcessTerms terms) {
     HomeReport withCommand(String line) {
         return new HomeReport(

@@ -14,11 +14,11 @@ public final class ExitReport {
      */
     private static final long EXIT_STATUS_TIMEOUT_MILLIS = 10_000;
 
-    private final HomeLine home;
+    private final HomeLink home;
     private final CompletableFuture<Boolean> reported = new CompletableFuture<>();
     private volatile @Nullable Integer exitStatus;
 
-    public ExitReport(HomeLine home) {
+    public ExitReport(HomeLink home) {
         this.home = home;
     }
 

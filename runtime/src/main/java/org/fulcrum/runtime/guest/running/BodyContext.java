@@ -2,7 +2,7 @@ package org.fulcrum.runtime.guest.running;
 
 import org.fulcrum.runtime.guest.pending.CallMeter;
 import org.fulcrum.runtime.guest.link.ExitReport;
-import org.fulcrum.runtime.guest.link.HomeLine;
+import org.fulcrum.runtime.guest.link.HomeLink;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
 import org.fulcrum.runtime.guest.marshal.RequestFrame;
 import org.fulcrum.runtime.guest.pending.ThreadIds;
@@ -33,7 +33,7 @@ public record BodyContext(
         boolean ofOtherSite,
         Body body,
         ThreadIds threads,
-        HomeLine home,
+        HomeLink home,
         HostedBody residency,
         Notifications notifications,
         PendingCalls pendingCalls,

@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.guest.running;
 
 import org.fulcrum.runtime.guest.link.ExitReport;
-import org.fulcrum.runtime.guest.link.HomeLine;
+import org.fulcrum.runtime.guest.link.HomeLink;
 import org.fulcrum.runtime.guest.pending.MaskedWaits;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
 import org.fulcrum.runtime.guest.pending.ThreadIds;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * comment states otherwise.
  */
 public final class BodyTracing implements Tracer.Watcher {
-    private final HomeLine home;
+    private final HomeLink home;
     private final ThreadIds threads;
     private final PendingCalls pendingCalls;
     private final Notifications notifications;

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.link.HomeLine;
+import org.fulcrum.runtime.guest.link.HomeLink;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ final class CloneCalls {
 
     private final TracedProcess process;
     private final Ptrace ptrace;
-    private final HomeLine home;
+    private final HomeLink home;
     private final Map<Integer, Clone> clones = new HashMap<>();
     private final Map<Integer, Clone> newThreads = new HashMap<>();
     private int cloneCount;
@@ -42,7 +42,7 @@ final class CloneCalls {
      */
     private record Clone(int nr, long firstArgument, long secondArgument, int homeTid) {}
 
-    CloneCalls(TracedProcess process, Ptrace ptrace, HomeLine home) {
+    CloneCalls(TracedProcess process, Ptrace ptrace, HomeLink home) {
         this.process = process;
         this.ptrace = ptrace;
         this.home = home;

@@ -2,7 +2,7 @@ package org.fulcrum.runtime.guest.running;
 
 import org.fulcrum.runtime.guest.marshal.CallMarshal;
 import org.fulcrum.runtime.guest.pending.EmptyPollCache;
-import org.fulcrum.runtime.guest.link.HomeLine;
+import org.fulcrum.runtime.guest.link.HomeLink;
 import org.fulcrum.runtime.guest.marshal.OutBuffers;
 import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
@@ -29,7 +29,7 @@ public final class NotificationLoop {
     private static final Logger LOG = LoggerFactory.getLogger(NotificationLoop.class);
 
     private final BodyContext context;
-    private final HomeLine home;
+    private final HomeLink home;
     private final ThreadIds threads;
     private final SignalDelivery signals;
     private final Runnable endBody;

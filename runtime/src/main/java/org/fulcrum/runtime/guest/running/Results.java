@@ -2,7 +2,7 @@ package org.fulcrum.runtime.guest.running;
 
 import org.fulcrum.runtime.guest.link.CommandQueue;
 import org.fulcrum.runtime.guest.pending.EmptyPollCache;
-import org.fulcrum.runtime.guest.link.HomeLine;
+import org.fulcrum.runtime.guest.link.HomeLink;
 import org.fulcrum.runtime.guest.marshal.LargeTransfer;
 import org.fulcrum.runtime.guest.pending.MaskedWaits;
 import org.fulcrum.runtime.guest.pending.OutputWriter;
@@ -28,7 +28,7 @@ import org.fulcrum.runtime.platform.CallLayout;
  */
 public final class Results {
     private final BodyContext context;
-    private final HomeLine home;
+    private final HomeLink home;
     private final CommandQueue commands;
     private final SignalDelivery signals;
     private final int bodyPid;

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.link.HomeLine;
+import org.fulcrum.runtime.guest.link.HomeLink;
 import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class SignalDelivery {
     private static final String SIGNALFD_REASON = "a signal for a signalfd of the process";
 
     private final BodyContext context;
-    private final HomeLine home;
+    private final HomeLink home;
     private final HostedBody residency;
     private final Body body;
     private final BodyTracing tracing;

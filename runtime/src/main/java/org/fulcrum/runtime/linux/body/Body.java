@@ -27,7 +27,7 @@ import org.fulcrum.runtime.linux.state.ThreadRebuild;
 import org.fulcrum.runtime.linux.state.ThreadTimers;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.Tracer;
-import org.fulcrum.runtime.linux.trace.TrapGuard;
+import org.fulcrum.runtime.linux.trace.BreakpointGuard;
 import org.fulcrum.runtime.linux.state.UsageHooks;
 import org.fulcrum.runtime.linux.state.UsageReader;
 import org.fulcrum.runtime.linux.state.UsageTable;
@@ -209,7 +209,7 @@ public final class Body implements AutoCloseable {
             threads.create(courier);
             process.setCourier(courier);
             threads.restoreSignalActions();
-            new TrapGuard(process).remove(image.signalActions());
+            new BreakpointGuard(process).remove(image.signalActions());
             threads.setName();
             threads.restoreKernelState();
             arrival = new ArrivalSettings(process, image);

@@ -20,7 +20,7 @@ import org.fulcrum.runtime.linux.proc.SleepTimes;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.Tracer;
-import org.fulcrum.runtime.linux.trace.TrapGuard;
+import org.fulcrum.runtime.linux.trace.BreakpointGuard;
 import org.fulcrum.runtime.linux.state.UsageReader;
 import org.fulcrum.runtime.linux.state.UsageTable;
 import java.io.IOException;
@@ -182,7 +182,7 @@ public final class HomeProcess implements AutoCloseable {
                 throw refused;
             }
             try {
-                TrapGuard guard = new TrapGuard(process);
+                BreakpointGuard guard = new BreakpointGuard(process);
                 guard.install();
                 ProcessImage image = capture.complete(continued, slots, Capture.ProcessSignals.STAY_AT_HOME);
                 guard.writeOwnAction(image.signalActions());
@@ -299,7 +299,7 @@ public final class HomeProcess implements AutoCloseable {
             record.saveUndo(remainingUndo);
         }
         putBack(signals, remainingUndo, record);
-        new TrapGuard(process).remove();
+        new BreakpointGuard(process).remove();
         restoreThreads(state);
     }
 
@@ -430,7 +430,7 @@ public final class HomeProcess implements AutoCloseable {
     }
 
     private void detach(ProcessImage image, CrashRecord record) {
-        new TrapGuard(process).remove(image.signalActions());
+        new BreakpointGuard(process).remove(image.signalActions());
         restoreThreads(resumeState == null ? ResumeState.of(image) : resumeState);
         release(record);
     }

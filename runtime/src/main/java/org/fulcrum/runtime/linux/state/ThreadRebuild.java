@@ -93,7 +93,7 @@ public final class ThreadRebuild {
     /**
      * Sets the signal actions that differ from those of the image. An unchanged action must not be set again. If the
      * signal is ignored, the kernel would discard its pending signals, even if they are blocked. A signalfd could still
-     * have read them (kernel/signal.c, do_sigaction). {@code TrapGuard} sets the action of SIGTRAP.
+     * have read them (kernel/signal.c, do_sigaction). {@code BreakpointGuard} sets the action of SIGTRAP.
      */
     public void restoreSignalActions() {
         byte[] now = Capture.signalActions(process);

@@ -229,7 +229,7 @@ public final class TracedProcess {
     /** Executes several calls in a thread. Returns their results. */
     public long[] batch(int homeTid, List<Injection.Step> steps) {
         Supplier<long[]> batch = () -> injection.batch(hostTid(homeTid), stopRegisters(homeTid), steps);
-        return courier == 0 ? batch.get() : TrapGuard.keepIgnoredSignal(this, batch);
+        return courier == 0 ? batch.get() : BreakpointGuard.keepIgnoredSignal(this, batch);
     }
 
     /** Ends a stopped thread. */

@@ -138,7 +138,7 @@ public final class Vdso {
      */
     public static void stepOut(TracedProcess process, HomeVdso copy, Consumer<WaitStatus> stops) {
         of(process)
-                .ifPresent(vdso -> TrapGuard.keepIgnoredSignal(process, () -> {
+                .ifPresent(vdso -> BreakpointGuard.keepIgnoredSignal(process, () -> {
                     process.threads().forEach(tid -> vdso.stepOut(tid, copy, stops));
                     return vdso;
                 }));

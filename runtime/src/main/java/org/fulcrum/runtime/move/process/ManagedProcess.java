@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
@@ -48,7 +48,7 @@ public final class ManagedProcess {
     private int moves;
     private int homecomings;
     private @Nullable String homecomingCause;
-    private @Nullable LastMove lastMove;
+    private @Nullable MoveCost lastMove;
     private String command = "";
     private @Nullable Away away;
     private CpuFeatures withheld = CpuFeatures.NONE;
@@ -400,7 +400,7 @@ public final class ManagedProcess {
         command = commandLine;
     }
 
-    public synchronized void recordMove(LastMove cost) {
+    public synchronized void recordMove(MoveCost cost) {
         moves++;
         lastMove = cost;
     }

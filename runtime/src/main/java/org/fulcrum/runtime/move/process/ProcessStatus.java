@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -50,6 +50,6 @@ public record ProcessStatus(
         long forwardedCalls,
         int homecomings,
         Optional<String> lastHomecomingCause,
-        Optional<LastMove> lastMove,
+        Optional<MoveCost> lastMove,
         ProcessTerms terms,
         String command) {}

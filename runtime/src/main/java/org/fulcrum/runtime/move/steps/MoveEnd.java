@@ -2,7 +2,7 @@ package org.fulcrum.runtime.move.steps;
 
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.linux.trace.TraceeEnded;
@@ -38,7 +38,7 @@ public final class MoveEnd {
     /** Ends a move that succeeded, and records its cost. */
     public static MoveResult succeed(ManagedProcess process, MoveProgress progress) {
         process.endMove();
-        LastMove cost = progress.cost();
+        MoveCost cost = progress.cost();
         process.recordMove(cost);
         return new MoveResult.Moved(cost);
     }

@@ -2,7 +2,7 @@ package org.fulcrum.runtime.move.steps;
 
 import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -65,8 +65,8 @@ public final class MoveProgress {
     }
 
     /** Returns what the move has cost so far. */
-    LastMove cost() {
-        return new LastMove(from, to, bytesDone, elapsedMillis(), frozenMillis);
+    MoveCost cost() {
+        return new MoveCost(from, to, bytesDone, elapsedMillis(), frozenMillis);
     }
 
     private double elapsedMillis() {

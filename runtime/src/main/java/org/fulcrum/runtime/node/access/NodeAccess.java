@@ -13,7 +13,7 @@ import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
-import org.fulcrum.runtime.security.People;
+import org.fulcrum.runtime.security.RoleResolver;
 
 /**
  * Checks and audits the requests of a node.
@@ -21,7 +21,7 @@ import org.fulcrum.runtime.security.People;
  * @param people gives callers their roles
  * @param clusterState knows the owners of processes on other nodes
  */
-public record NodeAccess(People people, AuditLog log, ClusterState clusterState) implements AccessControl {
+public record NodeAccess(RoleResolver people, AuditLog log, ClusterState clusterState) implements AccessControl {
     /** Codes of the errors that mean a lack of permission. */
     private static final Set<String> DENIALS =
             Set.of("not-root", "not-yours", "privileged", "forbidden", "not-a-node", "other-site");

@@ -33,7 +33,7 @@ public final class Membership implements AutoCloseable {
     private final long incarnation;
     private final ClusterState clusterState;
     private final ControlPlane controlPlane;
-    private final CommandLines commandLines;
+    private final RemoteCommandLines commandLines;
     private final CompleteLists completeLists;
     private final PolicyKeeper policy;
     private final PartnerSites partnerSites;
@@ -65,7 +65,7 @@ public final class Membership implements AutoCloseable {
                 FramedRequests.opener(settings.credentials()),
                 gossipListener(),
                 partnerSites::attached);
-        this.commandLines = new CommandLines(controlPlane.requests()::commands);
+        this.commandLines = new RemoteCommandLines(controlPlane.requests()::commands);
         this.completeLists = new CompleteLists(clusterState, controlPlane.requests()::completeReport);
         joined.complete(controlPlane);
     }

@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.move.Engine;
@@ -58,7 +58,7 @@ record EngineMeters(Engine engine) {
                 .register(registry);
         engine.onMoveEnd((cause, result) -> {
             moves(registry, cause, word(result)).increment();
-            if (result instanceof MoveResult.Moved(LastMove cost)) {
+            if (result instanceof MoveResult.Moved(MoveCost cost)) {
                 frozen.record(Duration.ofNanos(Math.round(cost.frozenMillis() * 1e6)));
                 duration.record(Duration.ofNanos(Math.round(cost.totalMillis() * 1e6)));
                 bytes.increment((double) cost.bytes());

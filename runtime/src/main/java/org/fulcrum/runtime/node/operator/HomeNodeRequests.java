@@ -58,7 +58,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     private final JobAdmission jobAdmission;
     private final ForbiddenNodes forbiddenNodes;
     private final Runnable refreshOwnReport;
-    private final ManualMoves manualMoves = new ManualMoves();
+    private final ManualMoveHold manualMoves = new ManualMoveHold();
 
     public HomeNodeRequests(
             BalanceInputs inputs,

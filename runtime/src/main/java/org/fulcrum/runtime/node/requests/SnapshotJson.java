@@ -14,7 +14,7 @@ import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.CpuSnapshot;
 import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
@@ -316,7 +316,7 @@ final class SnapshotJson {
         };
     }
 
-    private static JsonObject lastMove(LastMove m) {
+    private static JsonObject lastMove(MoveCost m) {
         JsonObject json = new JsonObject();
         json.addProperty("from", m.from());
         json.addProperty("to", m.to());

@@ -19,7 +19,7 @@ import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
@@ -45,7 +45,7 @@ import org.fulcrum.runtime.security.Identity;
 
 /** One sample of each kind of message. Each field has a different value than the fields next to it. */
 public final class Samples {
-    private static final LastMove COST = new LastMove("n1", "n2", 123_456_789L, 40.5, 12.25);
+    private static final MoveCost COST = new MoveCost("n1", "n2", 123_456_789L, 40.5, 12.25);
     private static final Reason BLOCKER = Reason.blocker("no-memory", "node n2 has 3 MB, 10 MB are needed");
     private static final ProcessKey KEY = new ProcessKey("n1", 4711);
 

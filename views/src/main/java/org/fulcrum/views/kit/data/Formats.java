@@ -7,7 +7,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Set;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -251,7 +251,7 @@ public final class Formats {
     }
 
     /** Describes the cost of a move: the memory sent, the total time, and the time that the process was frozen. */
-    public static String cost(LastMove move) {
+    public static String cost(MoveCost move) {
         return String.format(
                 Locale.ROOT,
                 "%s in %s, frozen %s",

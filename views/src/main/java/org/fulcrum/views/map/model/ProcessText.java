@@ -3,7 +3,7 @@ package org.fulcrum.views.map.model;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.data.Formats;
@@ -80,7 +80,7 @@ public final class ProcessText {
                 .orElse(count);
     }
 
-    private static String lastMove(LastMove move) {
+    private static String lastMove(MoveCost move) {
         return move.from() + " to " + move.to() + ": " + Formats.cost(move);
     }
 

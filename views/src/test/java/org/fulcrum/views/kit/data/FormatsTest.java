@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
-import org.fulcrum.runtime.api.LastMove;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.junit.jupiter.api.Test;
@@ -113,7 +113,7 @@ class FormatsTest {
     void moveResultsShowTheirCostOrReason() {
         assertEquals(
                 "moved: 96.0 MiB in 412 ms, frozen 38.5 ms",
-                Formats.result(new MoveResult.Moved(new LastMove("n1", "n2", 96L << 20, 412, 38.5))));
+                Formats.result(new MoveResult.Moved(new MoveCost("n1", "n2", 96L << 20, 412, 38.5))));
         assertEquals(
                 "refused: shares memory with pid 7",
                 Formats.result(new MoveResult.Refused(List.of(Reason.blocker("shared", "shares memory with pid 7")))));

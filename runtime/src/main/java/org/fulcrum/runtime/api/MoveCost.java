@@ -9,4 +9,4 @@ package org.fulcrum.runtime.api;
  * @param totalMillis time from the order until the program ran at the target, milliseconds
  * @param frozenMillis time during which the program was frozen, milliseconds
  */
-public record LastMove(String from, String to, long bytes, double totalMillis, double frozenMillis) {}
+public record MoveCost(String from, String to, long bytes, double totalMillis, double frozenMillis) {}

@@ -5,7 +5,7 @@ package org.fulcrum.runtime.scheduling;
  * at its start. Away from home, these calls would cost the home node more than the program itself does. Not
  * thread-safe.
  */
-final class StartPhase {
+final class LoadingDetector {
     /** The start is over when the program has used this much CPU time with at most {@link #MAX_QUIET_CALLS} calls. */
     private static final long QUIET_MILLIS = 70;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PeopleTest {
+class RoleResolverTest {
     private static final List<Account> ACCOUNTS = List.of(
             new Account("root", 0, Set.of()),
             new Account("ada", 1000, Set.of("wheel")),
@@ -23,7 +23,7 @@ class PeopleTest {
             new Account("wheel", 1003, Set.of()));
     private static final Caller CLAIMS_ROOT = new Caller("root", Role.ADMIN, "n9", 0);
 
-    private final People people = new People(
+    private final RoleResolver people = new RoleResolver(
             Identity.node("a", "n1"),
             () -> Map.of(Role.ADMIN, List.of("@wheel"), Role.OPERATOR, List.of("olga"), Role.VIEWER, List.of("@staff")),
             user -> ACCOUNTS.stream()

@@ -7,8 +7,8 @@ import java.util.SplittableRandom;
 import org.fulcrum.runtime.core.balance.ProcessClass;
 
 /** Creates the jobs of a scenario from a seed before the simulation starts, so that all policies get the same jobs. */
-final class Jobs {
-    private Jobs() {}
+final class JobGenerator {
+    private JobGenerator() {}
 
     /**
      * A job.

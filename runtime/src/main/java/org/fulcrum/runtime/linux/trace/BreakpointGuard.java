@@ -21,14 +21,14 @@ import org.fulcrum.runtime.platform.ProcessImage;
  * which is code of the runtime. While the scratch region exists, a handler of the parasite replaces the program's own
  * action for SIGTRAP. Confined to the tracer thread.
  */
-public final class TrapGuard {
+public final class BreakpointGuard {
     private static final int OFFSET_IN_TABLE = ProcessImage.SIGACTION_BYTES * (SIGTRAP - 1);
 
     private final TracedProcess process;
     private final long scratch;
 
     /** Creates the guard of a process that has a scratch region. */
-    public TrapGuard(TracedProcess process) {
+    public BreakpointGuard(TracedProcess process) {
         this.process = process;
         scratch = process.injection().scratch();
     }
@@ -86,10 +86,10 @@ public final class TrapGuard {
         }
         try {
             T result = work.get();
-            new TrapGuard(body).ignoreSignal();
+            new BreakpointGuard(body).ignoreSignal();
             return result;
         } catch (KernelException failed) {
-            new TrapGuard(body).ignoreSignal();
+            new BreakpointGuard(body).ignoreSignal();
             throw failed;
         }
     }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 /** Feeds the CPU time and the number of reads and writes of a new program. */
-class StartPhaseTest {
-    private final StartPhase start = new StartPhase();
+class LoadingDetectorTest {
+    private final LoadingDetector start = new LoadingDetector();
 
     @Test
     void startIsOverWhenTheProgramOnlyComputes() {

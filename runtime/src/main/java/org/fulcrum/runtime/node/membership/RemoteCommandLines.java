@@ -18,7 +18,7 @@ import org.fulcrum.runtime.core.gossip.MemberTable;
  * The command lines of processes on other nodes of this site. Reports carry only the names of programs. This class asks
  * the home nodes for the arguments when somebody needs a snapshot. Thread-safe.
  */
-final class CommandLines {
+final class RemoteCommandLines {
     /** Known lines are requested again after this time, because programs can change their arguments. */
     private static final Duration MAX_AGE = Duration.ofSeconds(30);
 
@@ -38,7 +38,7 @@ final class CommandLines {
     /** For each node, the complete commands by their reported form. */
     private final Map<String, Map<ProcessCommand, ProcessCommand>> known = new ConcurrentHashMap<>();
 
-    CommandLines(Function<String, CompletableFuture<List<ProcessCommand>>> ask) {
+    RemoteCommandLines(Function<String, CompletableFuture<List<ProcessCommand>>> ask) {
         this.ask = ask;
     }
 

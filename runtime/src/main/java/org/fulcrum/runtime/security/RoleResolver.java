@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * @param roles the users and groups of each role, see {@link SecuritySettings#roles}
  * @param accounts finds a user by name or number
  */
-public record People(
+public record RoleResolver(
         Identity self, Supplier<Map<Role, List<String>>> roles, Function<String, Optional<Account>> accounts) {
     /** Returns the caller for a user at the local socket. */
     public Caller localUser(int uid) {

@@ -13,7 +13,7 @@ import org.fulcrum.runtime.api.Reason;
  * make it faster. Moves for another reason are still allowed, for example when a node runs out of memory or is drained.
  * Thread-safe.
  */
-final class ManualMoves {
+final class ManualMoveHold {
     /** Time for which a move by a person blocks automatic moves for speed, milliseconds. */
     static final long BLOCK_MILLIS = 600_000;
 

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * Connection of a body to its home node. The connection uses one stream until the stream breaks. If the body is running
  * then, a restarted runtime of the home node can open a new stream. Calls made in the meantime wait. Thread-safe.
  */
-public final class HomeLine {
-    private static final Logger LOG = LoggerFactory.getLogger(HomeLine.class);
+public final class HomeLink {
+    private static final Logger LOG = LoggerFactory.getLogger(HomeLink.class);
 
     private static final long FIRST_CONNECTION = 0;
 
@@ -38,7 +38,7 @@ public final class HomeLine {
     private volatile StreamReader reader;
 
     /** Creates the connection with its first stream. */
-    public HomeLine(LinkedBody guest, HostedBody residency, StreamServer server, FrameStream first) {
+    public HomeLink(LinkedBody guest, HostedBody residency, StreamServer server, FrameStream first) {
         this.guest = guest;
         this.residency = residency;
         this.server = server;

@@ -62,8 +62,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The engine of a real node. Each move runs on its own thread. All other methods run on the caller's thread. */
-public final class LiveEngine implements Engine {
-    private static final Logger LOG = LoggerFactory.getLogger(LiveEngine.class);
+public final class NodeEngine implements Engine {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeEngine.class);
     private static final int MAX_ACTIVITIES = 64;
 
     private final EngineSettings settings;
@@ -89,7 +89,7 @@ public final class LiveEngine implements Engine {
     private volatile BiConsumer<String, MoveResult> moveListener = (cause, result) -> {};
     private volatile Consumer<EndedMove> endedMoveListener = move -> {};
 
-    private LiveEngine(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
+    private NodeEngine(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
             throws IOException {
         this.settings = settings;
         Path programs = settings.programDirectory();
@@ -141,9 +141,9 @@ public final class LiveEngine implements Engine {
     }
 
     /** Starts the engine and opens its stream port. With {@code protectsAll}, all pages and messages are encrypted. */
-    public static LiveEngine start(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
+    public static NodeEngine start(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
             throws IOException {
-        return new LiveEngine(settings, peers, credentials, protectsAll);
+        return new NodeEngine(settings, peers, credentials, protectsAll);
     }
 
     /** Returns the stream port. */

@@ -9,7 +9,7 @@ import org.fulcrum.runtime.wire.Frames;
  * Finds one mailbox and connects to its node. Starts at the node where the mailbox was last, or else at the home node
  * of its owner. Follows the answers from node to node. Not thread-safe.
  */
-final class Route {
+final class MailboxSearch {
     /** Max number of nodes that one search asks. If the mailbox keeps moving, the caller starts a new search later. */
     private static final int MAX_HOPS = 4;
 
@@ -17,7 +17,7 @@ final class Route {
     private final MailboxQuery query;
     private Optional<String> lastNode = Optional.empty();
 
-    Route(PostOffice office, MailboxQuery query) {
+    MailboxSearch(PostOffice office, MailboxQuery query) {
         this.office = office;
         this.query = query;
     }

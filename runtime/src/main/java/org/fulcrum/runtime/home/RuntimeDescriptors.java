@@ -12,11 +12,11 @@ import org.fulcrum.runtime.linux.deputy.Mirrors.Mirror;
  * The descriptors that this runtime uses in the deputy. They are hidden from the program. Not thread-safe: used only by
  * the deputy's loop.
  */
-final class OwnDescriptors {
+final class RuntimeDescriptors {
 
     private final Deputy deputy;
 
-    OwnDescriptors(Deputy deputy) {
+    RuntimeDescriptors(Deputy deputy) {
         this.deputy = deputy;
     }
 
