@@ -21,10 +21,10 @@ import javafx.scene.layout.StackPane;
 import javafx.util.Duration;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.views.activity.ActivityView;
-import org.fulcrum.views.kit.data.SnapshotFeed;
-import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
+import org.fulcrum.views.kit.data.SnapshotFeed;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /** Content of a console window: top bar, current screen, activity list, status line and notices. */

@@ -11,9 +11,9 @@ import javafx.scene.control.MenuItem;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.Toasts;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Notice;
-import org.fulcrum.views.kit.Toasts;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

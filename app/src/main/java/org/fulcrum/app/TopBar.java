@@ -10,10 +10,10 @@ import javafx.scene.control.Label;
 import javafx.scene.control.MenuItem;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.VBox;
-import org.fulcrum.views.kit.data.AutomationText;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.Theme;
+import org.fulcrum.views.kit.data.AutomationText;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

@@ -1,6 +1,5 @@
 package org.fulcrum.app;
 
-import org.fulcrum.app.gallery.Gallery;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -10,6 +9,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import javafx.application.Platform;
+import org.fulcrum.app.gallery.Gallery;
 
 /** Checks which packages the console depends on, and which class ends the program. */
 @AnalyzeClasses(

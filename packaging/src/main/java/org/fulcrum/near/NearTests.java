@@ -19,8 +19,9 @@ import java.util.stream.Stream;
  * nothing must be built first. It runs as a single source file, so it uses only the JDK.
  *
  * <p>A package is near if it was changed, or if it uses a changed package directly. All unit tests of near packages are
- * selected. A lab test class is selected if one of its tags names a changed package or a package around it, without {@code org.fulcrum}. A
- * test class is also selected if it was changed, or if it mentions another changed file that is not product code.
+ * selected. A lab test class is selected if one of its tags names a changed package or a package around it, without
+ * {@code org.fulcrum}. A test class is also selected if it was changed, or if it mentions another changed file that is
+ * not product code.
  */
 public final class NearTests {
     private static final String ROOT = "org.fulcrum.";
@@ -117,8 +118,7 @@ public final class NearTests {
         Set<String> classes = new TreeSet<>();
         for (Source test : sources(repository, "test")) {
             boolean inLab = test.tags().contains("lab");
-            boolean chosen =
-                    inLab ? namesAny(test.tags(), changed) : near.contains(test.packageName());
+            boolean chosen = inLab ? namesAny(test.tags(), changed) : near.contains(test.packageName());
             if (test.name().endsWith("Test") && (chosen || test.mentions(others))) {
                 modules.add(test.module());
                 classes.add(ROOT + test.packageName() + "." + test.name());

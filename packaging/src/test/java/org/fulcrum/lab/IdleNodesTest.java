@@ -1,10 +1,10 @@
 package org.fulcrum.lab;
 
-import org.fulcrum.lab.mpi.MpiLab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
+import org.fulcrum.lab.mpi.MpiLab;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

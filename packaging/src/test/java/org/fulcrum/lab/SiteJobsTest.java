@@ -1,11 +1,11 @@
 package org.fulcrum.lab;
 
-import org.fulcrum.lab.mpi.MpiLab;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import org.fulcrum.lab.mpi.MpiLab;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;

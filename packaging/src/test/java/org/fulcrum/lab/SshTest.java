@@ -1,9 +1,9 @@
 package org.fulcrum.lab;
 
-import org.fulcrum.lab.mpi.MpiLab;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.fulcrum.lab.mpi.MpiLab;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;

@@ -1,6 +1,5 @@
 package org.fulcrum.lab;
 
-import org.fulcrum.lab.mpi.MpiLab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.lab.mpi.MpiLab;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;

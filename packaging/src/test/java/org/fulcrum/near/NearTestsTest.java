@@ -70,7 +70,8 @@ class NearTestsTest {
     @Test
     void tagIncludesThePackagesBelowIt() throws IOException {
         assertEquals(
-                Set.of("org.fulcrum.lab.LowOnNodesTest"), selectedTests("a/src/main/java/org/fulcrum/low/part/Part.java"));
+                Set.of("org.fulcrum.lab.LowOnNodesTest"),
+                selectedTests("a/src/main/java/org/fulcrum/low/part/Part.java"));
         assertEquals(Set.of(), selectedTests("a/src/main/java/org/fulcrum/lower/Lower.java"));
     }
 

@@ -12,16 +12,16 @@ import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.views.kit.AgeLabel;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.HomeBadge;
-import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.LoadBar;
-import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.PressureLabel;
 import org.fulcrum.views.kit.ResidencyIcon;
 import org.fulcrum.views.kit.Toasts;
-import org.fulcrum.views.map.model.Preflight;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.map.cards.VerdictPanel;
+import org.fulcrum.views.map.model.Preflight;
 
 /** Gallery page that shows each shared control in each of its states. */
 final class ControlsPage extends ScrollPane {

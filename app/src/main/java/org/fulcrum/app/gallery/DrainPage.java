@@ -9,8 +9,8 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.views.drain.DrainController;
 import org.fulcrum.views.drain.DrainModel;
 import org.fulcrum.views.drain.DrainView;
-import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.Toasts;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /** Gallery page that shows the drain pane in its different stages. */
 final class DrainPage extends ScrollPane {

@@ -1,7 +1,7 @@
 package org.fulcrum.app.gallery;
 
-import org.fulcrum.app.Main;
 import javafx.application.Application;
+import org.fulcrum.app.Main;
 
 /**
  * Starts the gallery, which shows the console's controls with sample data. This class must not extend

@@ -1,10 +1,5 @@
 package org.fulcrum.lab.mpi;
 
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.MpiJob;
-import org.fulcrum.lab.NodeRuntime;
-import org.fulcrum.lab.SharedLab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -16,7 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.MpiJob;
+import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.SharedLab;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;

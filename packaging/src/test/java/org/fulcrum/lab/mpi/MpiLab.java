@@ -1,10 +1,5 @@
 package org.fulcrum.lab.mpi;
 
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.MpiJob;
-import org.fulcrum.lab.MpiPrograms;
-import org.fulcrum.lab.Waits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +8,12 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.MpiJob;
+import org.fulcrum.lab.MpiPrograms;
+import org.fulcrum.lab.Waits;
 
 /** A lab in which the test programs for Open MPI are installed. */
 public record MpiLab(Lab lab) {

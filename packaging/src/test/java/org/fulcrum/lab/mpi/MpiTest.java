@@ -1,9 +1,5 @@
 package org.fulcrum.lab.mpi;
 
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.MpiJob;
-import org.fulcrum.lab.SharedLab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,7 +13,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.MpiJob;
+import org.fulcrum.lab.SharedLab;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;

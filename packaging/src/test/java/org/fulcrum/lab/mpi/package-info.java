@@ -1,6 +1,4 @@
-/**
- * Tests that run Open MPI jobs in a lab, and move their ranks.
- */
+/** Tests that run Open MPI jobs in a lab, and move their ranks. */
 @NullMarked
 package org.fulcrum.lab.mpi;
 

@@ -1,15 +1,15 @@
 package org.fulcrum.lab.program;
 
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.Programs;
-import org.fulcrum.lab.SharedLab;
-import org.fulcrum.lab.Waits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.Programs;
+import org.fulcrum.lab.SharedLab;
+import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;

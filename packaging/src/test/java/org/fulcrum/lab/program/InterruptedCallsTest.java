@@ -1,13 +1,13 @@
 package org.fulcrum.lab.program;
 
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.Programs;
-import org.fulcrum.lab.SharedLab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.Programs;
+import org.fulcrum.lab.SharedLab;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;

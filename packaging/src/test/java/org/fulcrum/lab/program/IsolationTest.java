@@ -1,8 +1,5 @@
 package org.fulcrum.lab.program;
 
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.Waits;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,9 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.Waits;
+import org.fulcrum.runtime.linux.measure.CgroupDirectories;
 import org.fulcrum.runtime.linux.proc.Niceness;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.measure.CgroupDirectories;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;

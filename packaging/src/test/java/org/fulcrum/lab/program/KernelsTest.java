@@ -1,10 +1,5 @@
 package org.fulcrum.lab.program;
 
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.ProgramRun;
-import org.fulcrum.lab.Programs;
-import org.fulcrum.lab.Waits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,8 +9,13 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.ProgramRun;
+import org.fulcrum.lab.Programs;
+import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.linux.proc.ProcStat;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;

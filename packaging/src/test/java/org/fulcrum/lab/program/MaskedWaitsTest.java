@@ -1,14 +1,14 @@
 package org.fulcrum.lab.program;
 
-import org.fulcrum.lab.HeldMove;
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.SharedLab;
-import org.fulcrum.lab.Waits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.fulcrum.lab.HeldMove;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.SharedLab;
+import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.move.steps.FaultPoint;
 import org.junit.jupiter.api.Tag;

@@ -1,13 +1,5 @@
 package org.fulcrum.lab.program;
 
-import org.fulcrum.lab.HeldMove;
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.ProgramRun;
-import org.fulcrum.lab.Programs;
-import org.fulcrum.lab.SelfMovingScript;
-import org.fulcrum.lab.SharedLab;
-import org.fulcrum.lab.Waits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,6 +10,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.lab.HeldMove;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.ProgramRun;
+import org.fulcrum.lab.Programs;
+import org.fulcrum.lab.SelfMovingScript;
+import org.fulcrum.lab.SharedLab;
+import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.move.steps.FaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;

@@ -1,9 +1,5 @@
 package org.fulcrum.lab.program;
 
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.Programs;
-import org.fulcrum.lab.RunComparison;
-import org.fulcrum.lab.SharedLab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -11,6 +7,10 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.Programs;
+import org.fulcrum.lab.RunComparison;
+import org.fulcrum.lab.SharedLab;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;

@@ -1,9 +1,9 @@
 package org.fulcrum.lab.program;
 
+import java.util.List;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SelfMovingScript;
 import org.fulcrum.lab.SharedLab;
-import java.util.List;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;

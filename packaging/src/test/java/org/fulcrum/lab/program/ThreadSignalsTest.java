@@ -1,15 +1,15 @@
 package org.fulcrum.lab.program;
 
-import org.fulcrum.lab.HeldMove;
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.Programs;
-import org.fulcrum.lab.SharedLab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import org.fulcrum.lab.HeldMove;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.Programs;
+import org.fulcrum.lab.SharedLab;
 import org.fulcrum.runtime.move.steps.FaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;

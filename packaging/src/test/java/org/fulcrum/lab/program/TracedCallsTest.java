@@ -1,11 +1,11 @@
 package org.fulcrum.lab.program;
 
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.RunComparison;
-import org.fulcrum.lab.SelfMovingScript;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.RunComparison;
+import org.fulcrum.lab.SelfMovingScript;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;

@@ -1,6 +1,4 @@
-/**
- * Tests that move real programs in a lab, and check that the programs notice nothing.
- */
+/** Tests that move real programs in a lab, and check that the programs notice nothing. */
 @NullMarked
 package org.fulcrum.lab.program;
 

@@ -1,11 +1,12 @@
 package org.fulcrum.runtime.abi;
 
-import static org.fulcrum.runtime.abi.SocketFlags.SHUT_RDWR;
-import static org.fulcrum.runtime.abi.SocketFlags.SHUT_WR;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_ANONYMOUS;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_MORE;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_ANONYMOUS;
+import static org.fulcrum.runtime.abi.SocketFlags.SHUT_RDWR;
+import static org.fulcrum.runtime.abi.SocketFlags.SHUT_WR;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;

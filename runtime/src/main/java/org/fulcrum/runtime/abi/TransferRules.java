@@ -1,7 +1,8 @@
 package org.fulcrum.runtime.abi;
 
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_PEEK;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
+
 /**
  * Rules for a blocking transfer that has moved only a part of its bytes. These rules depend only on the arguments of
  * the call. The home node adds the conditions that depend on the file.

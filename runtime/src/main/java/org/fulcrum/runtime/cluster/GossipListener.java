@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.cluster;
 
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.NodeReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 
 /**

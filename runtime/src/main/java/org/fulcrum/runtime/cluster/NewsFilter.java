@@ -1,13 +1,13 @@
 package org.fulcrum.runtime.cluster;
 
-import org.fulcrum.runtime.cluster.message.AddressedEntry;
-import org.fulcrum.runtime.cluster.group.ConsoleAddress;
-import org.fulcrum.runtime.cluster.group.MemberDirectory;
-import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.cluster.message.RateLimit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.fulcrum.runtime.cluster.group.ConsoleAddress;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.message.AddressedEntry;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.message.RateLimit;
 import org.fulcrum.runtime.log.LogEvent;
 import org.jgroups.Address;
 import org.slf4j.Logger;

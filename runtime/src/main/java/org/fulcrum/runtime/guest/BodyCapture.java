@@ -1,10 +1,5 @@
 package org.fulcrum.runtime.guest;
 
-import org.fulcrum.runtime.guest.link.CommandQueue;
-import org.fulcrum.runtime.guest.running.GuestMail;
-import org.fulcrum.runtime.guest.pending.PendingCall;
-import org.fulcrum.runtime.guest.pending.PendingCalls;
-import org.fulcrum.runtime.guest.running.Session;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.core.residency.HostedBody;
+import org.fulcrum.runtime.guest.link.CommandQueue;
+import org.fulcrum.runtime.guest.pending.PendingCall;
+import org.fulcrum.runtime.guest.pending.PendingCalls;
+import org.fulcrum.runtime.guest.running.GuestMail;
+import org.fulcrum.runtime.guest.running.Session;
 import org.fulcrum.runtime.linux.body.Body;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.SleepTimes;

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.guest;
 
-import org.fulcrum.runtime.guest.pending.CallTotals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,12 +7,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.guest.pending.CallTotals;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.security.Identity;
-import org.fulcrum.runtime.security.PeerWatches;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
 

@@ -1,12 +1,13 @@
 package org.fulcrum.runtime.home;
 
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_FSIZE;
+import static org.fulcrum.runtime.abi.FileControl.RWF_NOWAIT;
+import static org.fulcrum.runtime.abi.FileControl.SEEK_CUR;
 import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
-import static org.fulcrum.runtime.abi.FileControl.SEEK_CUR;
-import static org.fulcrum.runtime.abi.FileControl.RWF_NOWAIT;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_FSIZE;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;

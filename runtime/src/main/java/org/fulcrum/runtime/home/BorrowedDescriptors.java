@@ -1,8 +1,9 @@
 package org.fulcrum.runtime.home;
 
-import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
-import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
 import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,10 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.deputy.Mirrors;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.deputy.Mirrors;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.ProcSelfFiles;
 import org.jspecify.annotations.Nullable;

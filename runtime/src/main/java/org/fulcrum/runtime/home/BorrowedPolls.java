@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.home;
 
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;

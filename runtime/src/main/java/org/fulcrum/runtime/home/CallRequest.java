@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.home;
 
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.io.EOFException;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Nr;

@@ -1,8 +1,9 @@
 package org.fulcrum.runtime.home;
 
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_CORE;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIG_UNBLOCK;
+
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.deputy.Mirrors;
 import org.fulcrum.runtime.linux.deputy.Mirrors.Mirror;

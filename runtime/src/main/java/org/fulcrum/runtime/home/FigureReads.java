@@ -1,7 +1,8 @@
 package org.fulcrum.runtime.home;
 
-import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
 import static org.fulcrum.runtime.abi.FileControl.SEEK_CUR;
+import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
+
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;

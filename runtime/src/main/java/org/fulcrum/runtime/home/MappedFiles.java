@@ -1,7 +1,8 @@
 package org.fulcrum.runtime.home;
 
-import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,11 +14,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.deputy.Mirrors;
 import org.fulcrum.runtime.linux.deputy.Mirrors.Mirror;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.BodyLayout;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.platform.FileIdentity;
@@ -34,7 +35,6 @@ final class MappedFiles {
 
     /** Flags that would load pages into the deputy, which never uses them: MAP_LOCKED and MAP_POPULATE. */
     private static final long LOADING_FLAGS = 0x2000 | 0x8000;
-
 
     private final Mirrors mirrors;
     private final FileServices files;

@@ -2,9 +2,9 @@ package org.fulcrum.runtime.home;
 
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.deputy.Mirrors;
 import org.fulcrum.runtime.linux.deputy.Mirrors.Mirror;
+import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /** Creates a file in memory for the deputy, with contents from the host ({@link CallLayout#CREATE_FILE}). */

@@ -1,8 +1,9 @@
 package org.fulcrum.runtime.home;
 
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -12,15 +13,15 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.TransferRules;
-import org.fulcrum.runtime.linux.state.AwaitedAmount;
-import org.fulcrum.runtime.linux.files.FileKinds;
 import org.fulcrum.runtime.linux.deputy.Mirrors;
 import org.fulcrum.runtime.linux.deputy.Mirrors.Mirror;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.deputy.SettingsWatch;
+import org.fulcrum.runtime.linux.files.FileKinds;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.state.AwaitedAmount;
 import org.fulcrum.runtime.linux.state.SocketTimeouts;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.jspecify.annotations.Nullable;
 

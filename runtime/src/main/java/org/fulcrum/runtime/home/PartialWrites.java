@@ -1,14 +1,15 @@
 package org.fulcrum.runtime.home;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
+
 import java.nio.file.Path;
 import java.util.Objects;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.files.FileKinds;
 import org.fulcrum.runtime.linux.deputy.Mirrors;
-import org.fulcrum.runtime.linux.state.OpenFileCopy;
+import org.fulcrum.runtime.linux.files.FileKinds;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.state.OpenFileCopy;
 
 /**
  * Decides whether a write raises SIGPIPE after it has transferred some bytes. A pipe raises the signal as soon as its

@@ -1,7 +1,8 @@
 package org.fulcrum.runtime.home;
 
-import static org.fulcrum.runtime.abi.FileControl.F_DUPFD_CLOEXEC;
 import static org.fulcrum.runtime.abi.FileControl.F_DUPFD;
+import static org.fulcrum.runtime.abi.FileControl.F_DUPFD_CLOEXEC;
+
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;

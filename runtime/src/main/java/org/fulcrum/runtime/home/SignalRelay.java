@@ -1,17 +1,18 @@
 package org.fulcrum.runtime.home;
 
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
+
 import java.io.IOException;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
-import org.fulcrum.runtime.linux.sys.Epoll;
+import org.fulcrum.runtime.linux.deputy.SignalLog;
 import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.sys.Epoll;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.deputy.SignalLog;
 import org.fulcrum.runtime.wire.Frames;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class SignalRelay {
     /** Maximum number of signals that were sent to the host but not confirmed yet. */
     static final int WINDOW = 8;
-
 
     private final int listener;
     private final Epoll epoll;

@@ -5,11 +5,11 @@ import java.util.Map;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
-import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.deputy.ListenerStatus;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.SignalDescriptors;
 import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.wire.Frames;
 
 /**

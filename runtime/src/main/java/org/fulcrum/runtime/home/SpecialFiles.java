@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.home;
 
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
-import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
 import static org.fulcrum.runtime.linux.sys.Descriptors.option;
 
 import java.io.IOException;

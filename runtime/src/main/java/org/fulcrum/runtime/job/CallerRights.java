@@ -8,8 +8,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.linux.proc.Niceness;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
+import org.fulcrum.runtime.linux.proc.Niceness;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
 

@@ -1,7 +1,8 @@
 package org.fulcrum.runtime.mailbox;
 
-import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAKE;
 import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAIT;
+import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAKE;
+
 import java.lang.foreign.MemorySegment;
 import org.fulcrum.postal.mailbox.Sleeper;
 import org.fulcrum.postal.mailbox.Waker;

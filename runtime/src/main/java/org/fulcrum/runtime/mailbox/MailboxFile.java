@@ -1,11 +1,12 @@
 package org.fulcrum.runtime.mailbox;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
-import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
-import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
 import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
+import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;

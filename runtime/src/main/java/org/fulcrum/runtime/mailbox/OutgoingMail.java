@@ -158,7 +158,8 @@ final class OutgoingMail implements AutoCloseable {
             Thread.ofPlatform()
                     .daemon()
                     .name("connection to " + receiver)
-                    .start(() -> new MailboxSearch(office, query).find().stream().ifPresent(this::offerExpress));
+                    .start(() ->
+                            new MailboxSearch(office, query).find().stream().ifPresent(this::offerExpress));
         }
     }
 

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.ClosedChannelException;
 import org.fulcrum.runtime.linux.net.FrameStream;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * The raw bytes of a stream after its opening frames. One thread can read while another thread writes. {@link #close}

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.move;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
-import org.fulcrum.runtime.move.rules.Reservation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -11,18 +9,18 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
-import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.guest.pending.CallTotals;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.move.process.ProcessStatus;
+import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 

@@ -1,9 +1,8 @@
 package org.fulcrum.runtime.move;
 
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.process.ManagedProcesses;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCONT;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +21,8 @@ import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

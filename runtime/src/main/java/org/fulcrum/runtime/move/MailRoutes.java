@@ -1,13 +1,13 @@
 package org.fulcrum.runtime.move;
 
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.process.ManagedProcesses;
-import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxLocator;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.fulcrum.runtime.move.rules.Peers;
 
 /** Locates mailboxes. This node knows where its own processes are, and asks other nodes about theirs. */
 record MailRoutes(Peers peers, ManagedProcesses processes) implements MailboxLocator {

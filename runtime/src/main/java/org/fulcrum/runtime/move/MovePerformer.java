@@ -1,18 +1,5 @@
 package org.fulcrum.runtime.move;
 
-import org.fulcrum.runtime.move.rules.EngineSettings;
-import org.fulcrum.runtime.move.steps.Examination;
-import org.fulcrum.runtime.move.rules.Finding;
-import org.fulcrum.runtime.move.steps.Homecoming;
-import org.fulcrum.runtime.move.process.HostLink;
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.process.ManagedProcesses;
-import org.fulcrum.runtime.move.steps.MoveBroken;
-import org.fulcrum.runtime.move.steps.MoveContext;
-import org.fulcrum.runtime.move.steps.MoveEnd;
-import org.fulcrum.runtime.move.steps.MoveProgress;
-import org.fulcrum.runtime.move.steps.Movement;
-import org.fulcrum.runtime.move.steps.Recovery;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.fulcrum.runtime.api.MoveOrder;
@@ -22,6 +9,19 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.process.HostLink;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.fulcrum.runtime.move.rules.EngineSettings;
+import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.move.steps.Examination;
+import org.fulcrum.runtime.move.steps.Homecoming;
+import org.fulcrum.runtime.move.steps.MoveBroken;
+import org.fulcrum.runtime.move.steps.MoveContext;
+import org.fulcrum.runtime.move.steps.MoveEnd;
+import org.fulcrum.runtime.move.steps.MoveProgress;
+import org.fulcrum.runtime.move.steps.Movement;
+import org.fulcrum.runtime.move.steps.Recovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.scheduling;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +14,7 @@ import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.Situation;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 
 /**
  * Lists the programs on this node, and selects the targets to which they move when the node is drained. Thread-safe.

@@ -1,13 +1,12 @@
 package org.fulcrum.runtime.scheduling;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.ProcStat;
-import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 
 /** A new program that waits to be placed on the best node. Only one thread may use this object at a time. */
 final class PendingPlacement {

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.scheduling;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +30,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.MoveCause;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -26,7 +26,12 @@ import org.fulcrum.runtime.core.balance.ProcessView;
  * @param carriedOut number of these decisions that the nodes carried out automatically; the others were recommendations
  */
 public record Replay(
-        Scenario scenario, List<JobGenerator.Job> jobs, int nodesRecorded, double seconds, int decisions, int carriedOut) {
+        Scenario scenario,
+        List<JobGenerator.Job> jobs,
+        int nodesRecorded,
+        double seconds,
+        int decisions,
+        int carriedOut) {
     /** Max time between two heartbeats that is simulated, in seconds. It is unknown what happened in a longer gap. */
     public static final double MAX_GAP_SECONDS = 600;
 

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.wire;
 
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,10 +1,5 @@
 package org.fulcrum.runtime.cluster;
 
-import org.fulcrum.runtime.cluster.message.AddressedEntry;
-import org.fulcrum.runtime.cluster.group.ConsoleAddress;
-import org.fulcrum.runtime.cluster.group.MemberDirectory;
-import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.cluster.codec.Reports;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -13,6 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.cluster.codec.Reports;
+import org.fulcrum.runtime.cluster.group.ConsoleAddress;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.message.AddressedEntry;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.node.membership.ObserverReport;
 import org.jgroups.Address;

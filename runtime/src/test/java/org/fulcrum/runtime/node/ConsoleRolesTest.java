@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -29,7 +28,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.SiteOrder;
-import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.ssh.SshConnection;
 import org.fulcrum.runtime.security.Role;
 import org.junit.jupiter.api.AutoClose;

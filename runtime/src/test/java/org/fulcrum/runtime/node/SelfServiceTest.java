@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -12,8 +12,8 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.decisions.ReasonText;
-import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.MoveProgress;
+import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.OutageText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 

@@ -14,12 +14,12 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
 import org.fulcrum.views.decisions.DecisionsModel.Row;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.Screen;
 import org.fulcrum.views.kit.data.Formats;
-import org.fulcrum.views.kit.table.ListSync;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.data.ProgramCommands;
-import org.fulcrum.views.kit.Screen;
 import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.kit.table.ListSync;
 import org.jspecify.annotations.Nullable;
 
 /** List of recommended moves. Enter or the Apply button orders a move. Space shows or hides its reasons. */

@@ -11,8 +11,8 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.MoveProgress;
+import org.fulcrum.views.kit.data.Formats;
 
 /**
  * One program in the drain pane, as one row of a table.

@@ -1,9 +1,9 @@
 package org.fulcrum.views.kit;
 
-import org.fulcrum.views.kit.data.Formats;
-import org.fulcrum.views.kit.data.Freshness;
 import javafx.css.PseudoClass;
 import javafx.scene.control.Label;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.Freshness;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

@@ -1,11 +1,11 @@
 package org.fulcrum.views.kit;
 
-import org.fulcrum.views.kit.data.Formats;
 import javafx.css.PseudoClass;
 import javafx.scene.control.Label;
 import javafx.scene.control.Tooltip;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.views.kit.data.Formats;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

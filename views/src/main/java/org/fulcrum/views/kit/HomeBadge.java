@@ -1,8 +1,8 @@
 package org.fulcrum.views.kit;
 
-import org.fulcrum.views.kit.data.HomePalette;
 import javafx.scene.control.Label;
 import javafx.scene.control.OverrunStyle;
+import org.fulcrum.views.kit.data.HomePalette;
 
 /** Label with the name of a home node, on the colour of that node. */
 public final class HomeBadge extends Label {

@@ -1,10 +1,10 @@
 package org.fulcrum.views.kit;
 
-import org.fulcrum.views.kit.data.Formats;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.views.kit.data.Formats;
 
 /** Progress of moves, as numbers and texts. */
 public final class MoveProgress {

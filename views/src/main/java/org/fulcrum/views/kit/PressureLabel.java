@@ -1,10 +1,10 @@
 package org.fulcrum.views.kit;
 
-import org.fulcrum.views.kit.data.Formats;
 import javafx.css.PseudoClass;
 import javafx.geometry.Pos;
 import javafx.scene.control.Label;
 import javafx.scene.layout.HBox;
+import org.fulcrum.views.kit.data.Formats;
 
 /**
  * Label for the pressure on one resource of a node. Shows the name of the resource and the kernel's PSI (pressure stall

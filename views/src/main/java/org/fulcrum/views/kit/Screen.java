@@ -1,6 +1,7 @@
 package org.fulcrum.views.kit;
 
 import org.fulcrum.views.kit.data.SnapshotIndex;
+
 /** A screen of the console. Only the visible screen receives snapshots. */
 public interface Screen {
 

@@ -1,9 +1,9 @@
 package org.fulcrum.views.kit;
 
-import org.fulcrum.views.kit.data.Formats;
 import javafx.css.PseudoClass;
 import javafx.scene.control.Label;
 import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.views.kit.data.Formats;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

@@ -1,6 +1,5 @@
 package org.fulcrum.views.kit;
 
-import org.fulcrum.views.kit.data.Notice;
 import atlantafx.base.controls.Notification;
 import atlantafx.base.theme.Styles;
 import java.util.Locale;
@@ -11,6 +10,7 @@ import javafx.scene.layout.Region;
 import javafx.scene.layout.VBox;
 import javafx.util.Duration;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.views.kit.data.Notice;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

@@ -1,11 +1,11 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.model.MapController;
-import org.fulcrum.views.map.model.MapModel;
 import java.util.List;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.ModalLayer;
+import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.MapModel;
 
 /** Layer on top of the screens that shows the list of nodes. */
 public final class ChooserLayer extends ModalLayer {

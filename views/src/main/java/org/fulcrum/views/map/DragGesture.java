@@ -1,10 +1,5 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.model.MapController;
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.cards.ProcessChip;
-import org.fulcrum.views.map.model.ProcessText;
-import org.fulcrum.views.map.cards.Viewport;
 import java.util.Optional;
 import java.util.function.Function;
 import javafx.event.EventHandler;
@@ -17,6 +12,11 @@ import javafx.scene.input.MouseButton;
 import javafx.scene.input.MouseEvent;
 import javafx.scene.layout.Pane;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.map.cards.ProcessChip;
+import org.fulcrum.views.map.cards.Viewport;
+import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.ProcessText;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,13 +1,13 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.cards.NodeCard;
-import org.fulcrum.views.map.model.Preflight;
-import org.fulcrum.views.map.cards.VerdictPanel;
 import java.util.Optional;
 import java.util.function.Function;
 import javafx.geometry.Bounds;
 import javafx.scene.layout.Pane;
+import org.fulcrum.views.map.cards.NodeCard;
+import org.fulcrum.views.map.cards.VerdictPanel;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.Preflight;
 
 /** Shows the preflight result below the node under the mouse pointer, or above the node if there is no room below. */
 final class HoverVerdict {

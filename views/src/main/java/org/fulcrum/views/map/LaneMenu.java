@@ -1,12 +1,12 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.cards.LaneHeader;
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.model.SiteCommands;
 import java.util.List;
 import javafx.scene.control.MenuItem;
 import javafx.scene.input.KeyCode;
 import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.views.map.cards.LaneHeader;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.SiteCommands;
 
 /** Menu of another site's lane on the map. The D key detaches the site, and the A key attaches the site again. */
 final class LaneMenu extends MapMenu<LaneHeader> {

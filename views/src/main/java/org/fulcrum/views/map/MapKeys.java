@@ -1,11 +1,5 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.cards.CardPool;
-import org.fulcrum.views.map.model.MapCommands;
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.model.MoveSender;
-import org.fulcrum.views.map.cards.NodeCard;
-import org.fulcrum.views.map.cards.ProcessChip;
 import java.util.List;
 import javafx.geometry.Side;
 import javafx.scene.Node;
@@ -20,6 +14,12 @@ import javafx.scene.input.MouseButton;
 import javafx.scene.input.MouseEvent;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.views.map.cards.CardPool;
+import org.fulcrum.views.map.cards.NodeCard;
+import org.fulcrum.views.map.cards.ProcessChip;
+import org.fulcrum.views.map.model.MapCommands;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.MoveSender;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,13 +1,13 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.model.Zoom;
 import java.util.function.Consumer;
 import javafx.geometry.Pos;
 import javafx.scene.control.Button;
 import javafx.scene.control.CheckBox;
 import javafx.scene.layout.HBox;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.Zoom;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

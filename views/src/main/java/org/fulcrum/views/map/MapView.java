@@ -1,18 +1,5 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.cards.CardGrid;
-import org.fulcrum.views.map.cards.CardPool;
-import org.fulcrum.views.map.cards.ChipSlots;
-import org.fulcrum.views.map.cards.LaneHeader;
-import org.fulcrum.views.map.model.MapCommands;
-import org.fulcrum.views.map.model.MapController;
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.cards.NodeCard;
-import org.fulcrum.views.map.cards.ProcessChip;
-import org.fulcrum.views.map.cards.SiteLane;
-import org.fulcrum.views.map.cards.TileGrid;
-import org.fulcrum.views.map.cards.Viewport;
-import org.fulcrum.views.map.model.Zoom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +32,19 @@ import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.table.ListSync;
+import org.fulcrum.views.map.cards.CardGrid;
+import org.fulcrum.views.map.cards.CardPool;
+import org.fulcrum.views.map.cards.ChipSlots;
+import org.fulcrum.views.map.cards.LaneHeader;
+import org.fulcrum.views.map.cards.NodeCard;
+import org.fulcrum.views.map.cards.ProcessChip;
+import org.fulcrum.views.map.cards.SiteLane;
+import org.fulcrum.views.map.cards.TileGrid;
+import org.fulcrum.views.map.cards.Viewport;
+import org.fulcrum.views.map.model.MapCommands;
+import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.Zoom;
 import org.jspecify.annotations.Nullable;
 
 /** Draws the map: one lane per site, and in each lane a card or a tile per node. */

@@ -1,11 +1,5 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.model.MapController;
-import org.fulcrum.views.map.model.NodeText;
-import org.fulcrum.views.map.model.Preflight;
-import org.fulcrum.views.map.model.PreflightText;
-import org.fulcrum.views.map.model.ProcessText;
-import org.fulcrum.views.map.cards.VerdictPanel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +22,12 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.table.ListKeys;
+import org.fulcrum.views.map.cards.VerdictPanel;
+import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.NodeText;
+import org.fulcrum.views.map.model.Preflight;
+import org.fulcrum.views.map.model.PreflightText;
+import org.fulcrum.views.map.model.ProcessText;
 import org.jspecify.annotations.Nullable;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;

@@ -1,10 +1,5 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.model.MapCommands;
-import org.fulcrum.views.map.model.MapController;
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.cards.NodeControl;
-import org.fulcrum.views.map.cards.ProcessChip;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +11,11 @@ import javafx.scene.input.MouseEvent;
 import javafx.scene.layout.Region;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.views.kit.data.NodeCommands;
+import org.fulcrum.views.map.cards.NodeControl;
+import org.fulcrum.views.map.cards.ProcessChip;
+import org.fulcrum.views.map.model.MapCommands;
+import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.MapModel;
 
 /**
  * Menu of a node's card or tile. The D key drains the node, the C key cordons the node, the O key lets the node take

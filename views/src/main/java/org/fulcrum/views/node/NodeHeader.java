@@ -11,9 +11,9 @@ import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.views.kit.AvailabilityBadge;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.SwitchOffLabel;
 import org.fulcrum.views.kit.data.NodeCommands;
 import org.fulcrum.views.kit.data.SwitchOff;
-import org.fulcrum.views.kit.SwitchOffLabel;
 
 /** Name and state of a node, with the buttons that drain, cordon and open the node. */
 final class NodeHeader extends VBox {

@@ -7,13 +7,13 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.table.FilterField;
-import org.fulcrum.views.kit.table.IndexedRows;
 import org.fulcrum.views.kit.data.NameOrder;
 import org.fulcrum.views.kit.data.RowMark;
 import org.fulcrum.views.kit.data.SnapshotIndex;
-import org.fulcrum.views.kit.table.SteadyTable;
 import org.fulcrum.views.kit.data.WordFilter;
+import org.fulcrum.views.kit.table.FilterField;
+import org.fulcrum.views.kit.table.IndexedRows;
+import org.fulcrum.views.kit.table.SteadyTable;
 import org.jspecify.annotations.Nullable;
 
 /** List of all nodes with a filter. Dead nodes come first. */

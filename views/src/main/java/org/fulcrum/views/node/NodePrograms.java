@@ -15,9 +15,9 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
-import org.fulcrum.views.kit.table.IndexedRows;
 import org.fulcrum.views.kit.data.ProgramCommands;
 import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.table.IndexedRows;
 import org.fulcrum.views.kit.table.SteadyTable;
 import org.jspecify.annotations.Nullable;
 

@@ -13,13 +13,13 @@ import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.views.events.EventText;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.Screen;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
-import org.fulcrum.views.kit.table.IndexedRows;
 import org.fulcrum.views.kit.data.NodeCommands;
 import org.fulcrum.views.kit.data.ProgramCommands;
-import org.fulcrum.views.kit.Screen;
 import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.kit.table.IndexedRows;
 import org.fulcrum.views.kit.table.SteadyTable;
 import org.jspecify.annotations.Nullable;
 

@@ -15,8 +15,8 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSample;
-import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 

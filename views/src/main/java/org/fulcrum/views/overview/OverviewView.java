@@ -9,8 +9,8 @@ import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.kit.Screen;
 import org.fulcrum.views.kit.data.SnapshotIndex;
-import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.MapView;
+import org.fulcrum.views.map.model.MapModel;
 
 /** The first screen: five figures on top, the map below, and what needs attention beside the map. */
 public final class OverviewView extends BorderPane implements Screen {

@@ -4,10 +4,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.fulcrum.views.kit.data.Formats;
-import org.fulcrum.views.kit.table.IndexedRows;
 import org.fulcrum.views.kit.data.NameOrder;
 import org.fulcrum.views.kit.data.ProgramEntry;
 import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.kit.table.IndexedRows;
 
 /**
  * The filtered and sorted programs of a snapshot. Does not use JavaFX, and is built off the JavaFX thread.

@@ -7,8 +7,8 @@ import javafx.scene.layout.HBox;
 import javafx.scene.layout.Region;
 import javafx.scene.layout.VBox;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.HomeBadge;
+import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
 
 /** List of processes that run away from home, one line per process. Each line shows the home node in its colour. */

@@ -11,8 +11,8 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.SiteSnapshot;
-import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.MoveProgress;
+import org.fulcrum.views.kit.data.Formats;
 
 /**
  * A process that runs at another site than its home node. One of the two sites is always the local site.

@@ -3,8 +3,8 @@ package org.fulcrum.views.sites;
 import javafx.scene.control.Button;
 import javafx.scene.input.KeyCode;
 import javafx.scene.input.KeyEvent;
-import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.SiteBadge;
+import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.plan.PlanView;
 
 /**

@@ -1,7 +1,5 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.cards.NodeCard;
-import org.fulcrum.views.map.model.Zoom;
 import static org.fulcrum.views.Windows.hasPseudoClass;
 import static org.fulcrum.views.Windows.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,6 +25,8 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.map.cards.NodeCard;
+import org.fulcrum.views.map.model.Zoom;
 import org.junit.jupiter.api.Test;
 import org.testfx.api.FxRobot;
 import org.testfx.framework.junit5.Start;

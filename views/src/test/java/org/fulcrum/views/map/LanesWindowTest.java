@@ -1,9 +1,5 @@
 package org.fulcrum.views.map;
 
-import org.fulcrum.views.map.model.AskedCommands;
-import org.fulcrum.views.map.model.MapController;
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.cards.ProcessChip;
 import static org.fulcrum.views.Windows.hasPseudoClass;
 import static org.fulcrum.views.Windows.isFocused;
 import static org.fulcrum.views.Windows.until;
@@ -34,10 +30,14 @@ import org.fulcrum.views.Display;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
 import org.fulcrum.views.Windows;
-import org.fulcrum.views.kit.data.HomePalette;
-import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
+import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.map.cards.ProcessChip;
+import org.fulcrum.views.map.model.AskedCommands;
+import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.MapModel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

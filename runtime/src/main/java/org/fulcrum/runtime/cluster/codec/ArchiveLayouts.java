@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.cluster.codec;
 
+import java.util.List;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
-import java.util.List;
 
 /** Layouts of the messages about events, losses, history and the level of automation. */
 final class ArchiveLayouts {

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.cluster.codec;
 
-import org.fulcrum.runtime.cluster.message.AddressedEntry;
-import org.fulcrum.runtime.cluster.message.NodeReport;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +10,8 @@ import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.cluster.message.AddressedEntry;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.platform.NodeReading;

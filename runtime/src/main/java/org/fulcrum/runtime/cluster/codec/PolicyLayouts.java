@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.cluster.codec;
 
-import org.fulcrum.runtime.cluster.message.ControlMessage;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.fulcrum.runtime.api.SiteOrder;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
 
 /** Layouts of the messages that change and spread the policy. */
 final class PolicyLayouts {

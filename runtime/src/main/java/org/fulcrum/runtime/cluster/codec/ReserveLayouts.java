@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.cluster.codec;
 
-import org.fulcrum.runtime.cluster.message.ProtocolOffer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Optional;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.cluster.message.ControlMessage.ReserveAnswer;
 import org.fulcrum.runtime.cluster.message.ControlMessage.ReserveQuestion;
+import org.fulcrum.runtime.cluster.message.ProtocolOffer;
 import org.fulcrum.runtime.move.rules.Reservation;
 
 /** Layouts of the request for a place and of its answer. Without an offer, both have the layout of release 0.1. */

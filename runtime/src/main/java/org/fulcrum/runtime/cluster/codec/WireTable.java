@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.cluster.codec;
 
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.NodeReport;
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
@@ -9,6 +7,8 @@ import java.util.List;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.security.Identity;

@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.TextFile;
 import org.slf4j.Logger;

@@ -1,12 +1,5 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.AddressedEntry;
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.codec.GossipCodec;
-import org.fulcrum.runtime.cluster.message.RateLimit;
-import org.fulcrum.runtime.cluster.message.Seed;
-import org.fulcrum.runtime.cluster.codec.WireCodec;
-import org.fulcrum.runtime.cluster.codec.WireException;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.ArrayList;
@@ -15,6 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.fulcrum.runtime.cluster.codec.GossipCodec;
+import org.fulcrum.runtime.cluster.codec.WireCodec;
+import org.fulcrum.runtime.cluster.codec.WireException;
+import org.fulcrum.runtime.cluster.message.AddressedEntry;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.RateLimit;
+import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.log.LogEvent;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;

@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.RateLimit;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.cluster.message.RateLimit;
 import org.jgroups.Address;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.View;

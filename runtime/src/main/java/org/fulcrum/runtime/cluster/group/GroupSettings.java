@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.Seed;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.security.Credentials;
 
 /**

@@ -1,11 +1,11 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.Seed;
-import org.fulcrum.runtime.cluster.codec.WireCodec;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.cluster.codec.WireCodec;
+import org.fulcrum.runtime.cluster.message.Seed;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.pbcast.NAKACK2;

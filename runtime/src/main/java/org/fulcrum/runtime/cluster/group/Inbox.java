@@ -1,9 +1,9 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.AddressedEntry;
-import org.fulcrum.runtime.cluster.message.ControlMessage;
 import java.util.List;
 import java.util.Set;
+import org.fulcrum.runtime.cluster.message.AddressedEntry;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.jgroups.Address;
 
 /** Receives the decoded messages of a {@link Group}. The methods run on JGroups' threads. */

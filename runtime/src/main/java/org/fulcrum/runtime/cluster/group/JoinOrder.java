@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.Seed;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Gatherers;
+import org.fulcrum.runtime.cluster.message.Seed;
 
 /**
  * Makes members that start at the same time join one after another. If each member founded its own group, merging these

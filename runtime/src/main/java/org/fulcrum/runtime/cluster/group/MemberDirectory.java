@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.cluster.message.RequestStream;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.security.Identity;

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.Seed;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
+import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
 

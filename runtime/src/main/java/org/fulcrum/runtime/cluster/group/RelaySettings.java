@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.Seed;
 import java.util.List;
+import org.fulcrum.runtime.cluster.message.Seed;
 
 /**
  * A member's settings for the relay to other sites. Each site has one gateway, and the gateways of all sites form a

@@ -1,5 +1,6 @@
 /**
- * Membership with JGroups: the protocol stack, its encrypted sockets, merges of split groups, and the relay to other sites.
+ * Membership with JGroups: the protocol stack, its encrypted sockets, merges of split groups, and the relay to other
+ * sites.
  *
  * <p>News arrive on the threads of JGroups. Code that receives them must not block.
  */

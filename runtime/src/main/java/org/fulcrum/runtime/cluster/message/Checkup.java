@@ -1,13 +1,7 @@
 package org.fulcrum.runtime.cluster.message;
 
-import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.platform.LocalUser;
-import org.fulcrum.runtime.security.Caller;
 
 /**
  * The report of a node for {@code fulcrum doctor} on another machine.

@@ -1,6 +1,4 @@
-/**
- * The messages that members send to each other, as immutable records.
- */
+/** The messages that members send to each other, as immutable records. */
 @NullMarked
 package org.fulcrum.runtime.cluster.message;
 

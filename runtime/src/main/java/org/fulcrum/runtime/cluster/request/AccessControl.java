@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.cluster.request;
 
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.Request;
-import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
 

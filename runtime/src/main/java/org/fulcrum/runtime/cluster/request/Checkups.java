@@ -1,19 +1,19 @@
 package org.fulcrum.runtime.cluster.request;
 
-import org.fulcrum.runtime.cluster.message.Checkup;
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.group.PortProbe;
-import org.fulcrum.runtime.cluster.message.Request;
-import org.fulcrum.runtime.cluster.message.RequestStream;
-import org.fulcrum.runtime.cluster.message.Seed;
-import org.fulcrum.runtime.cluster.codec.WireCodec;
-import org.fulcrum.runtime.cluster.codec.WireException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.cluster.codec.WireCodec;
+import org.fulcrum.runtime.cluster.codec.WireException;
+import org.fulcrum.runtime.cluster.group.PortProbe;
+import org.fulcrum.runtime.cluster.message.Checkup;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.Request;
+import org.fulcrum.runtime.cluster.message.RequestStream;
+import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.platform.LocalUser;
 import org.fulcrum.runtime.security.Caller;
 

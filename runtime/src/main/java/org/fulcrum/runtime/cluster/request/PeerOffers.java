@@ -1,11 +1,11 @@
 package org.fulcrum.runtime.cluster.request;
 
-import org.fulcrum.runtime.cluster.group.MemberDirectory;
-import org.fulcrum.runtime.cluster.group.NodeAddress;
-import org.fulcrum.runtime.cluster.message.ProtocolOffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.group.NodeAddress;
+import org.fulcrum.runtime.cluster.message.ProtocolOffer;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.jgroups.Address;
 

@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.cluster.request;
 
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
 

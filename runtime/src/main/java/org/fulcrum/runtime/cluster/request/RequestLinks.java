@@ -1,10 +1,5 @@
 package org.fulcrum.runtime.cluster.request;
 
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.group.MemberDirectory;
-import org.fulcrum.runtime.cluster.message.RequestStream;
-import org.fulcrum.runtime.cluster.codec.WireCodec;
-import org.fulcrum.runtime.cluster.codec.WireException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,6 +12,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.codec.WireCodec;
+import org.fulcrum.runtime.cluster.codec.WireException;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.cluster.request.OpenQuestions.OpenQuestion;
 import org.jspecify.annotations.Nullable;
 

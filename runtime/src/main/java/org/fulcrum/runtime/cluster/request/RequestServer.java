@@ -1,12 +1,5 @@
 package org.fulcrum.runtime.cluster.request;
 
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.group.MemberDirectory;
-import org.fulcrum.runtime.cluster.message.RateLimit;
-import org.fulcrum.runtime.cluster.message.Request;
-import org.fulcrum.runtime.cluster.message.RequestStream;
-import org.fulcrum.runtime.cluster.codec.WireCodec;
-import org.fulcrum.runtime.cluster.codec.WireException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -14,6 +7,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.cluster.codec.WireCodec;
+import org.fulcrum.runtime.cluster.codec.WireException;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.RateLimit;
+import org.fulcrum.runtime.cluster.message.Request;
+import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;

@@ -1,21 +1,21 @@
 package org.fulcrum.runtime.guest.link;
 
-import org.fulcrum.runtime.guest.marshal.CallMarshal;
-import org.fulcrum.runtime.guest.marshal.LargeTransfer;
-import org.fulcrum.runtime.guest.pending.PendingCall;
-import org.fulcrum.runtime.wire.StreamServer;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.residency.HostedBody;
-import org.fulcrum.runtime.linux.sys.ActiveTimeouts;
+import org.fulcrum.runtime.guest.marshal.CallMarshal;
+import org.fulcrum.runtime.guest.marshal.LargeTransfer;
+import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.sys.ActiveTimeouts;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.PeerWatches;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
+import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,8 +2,8 @@ package org.fulcrum.runtime.guest.link;
 
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
-import org.fulcrum.runtime.linux.sys.Epoll;
 import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.sys.Epoll;
 import org.fulcrum.runtime.linux.sys.SpinBudget;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.guest.marshal;
 
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.util.function.LongPredicate;
 
 /**

@@ -1,24 +1,25 @@
 package org.fulcrum.runtime.guest.marshal;
 
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.ClockFlags.SIGEV_NONE;
-import static org.fulcrum.runtime.abi.SocketFlags.TCP_ZEROCOPY_RECEIVE;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_ATTACH_REUSEPORT_CBPF;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_ATTACH_FILTER;
-import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
-import static org.fulcrum.runtime.abi.SocketFlags.SIOCGIFCONF;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_ZEROCOPY;
+import static org.fulcrum.runtime.abi.SocketFlags.SIOCGIFCONF;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_ATTACH_FILTER;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_ATTACH_REUSEPORT_CBPF;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_ZEROCOPY_RECEIVE;
+
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SyscallRule;
 import org.fulcrum.runtime.abi.SyscallRule.Argument;
 import org.fulcrum.runtime.guest.marshal.NestedCalls.MessageDirection;
 import org.fulcrum.runtime.linux.proc.MappingQuery;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.jspecify.annotations.Nullable;
 
@@ -80,8 +81,7 @@ public final class CallMarshal implements AutoCloseable {
      *
      * @param homeTid tid of the calling thread on the home node
      */
-    public @Nullable
-    LargeTransfer largeTransfer(int homeTid) {
+    public @Nullable LargeTransfer largeTransfer(int homeTid) {
         return transfers.largeTransfer(homeTid, (int) homeNr);
     }
 
@@ -94,8 +94,7 @@ public final class CallMarshal implements AutoCloseable {
      * Returns the signals that are blocked while the last built call waits. Returns null if the thread's usual signal
      * mask applies.
      */
-    public @Nullable
-    Long mask() {
+    public @Nullable Long mask() {
         return mask;
     }
 

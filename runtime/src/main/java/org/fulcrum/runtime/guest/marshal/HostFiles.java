@@ -1,8 +1,9 @@
 package org.fulcrum.runtime.guest.marshal;
 
 import static org.fulcrum.runtime.abi.OpenFlags.MFD_CLOEXEC;
-import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.sys.ProcessorList;

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.guest.marshal;
 
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_TRUNC;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
+
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.TransferRules;
@@ -16,7 +17,6 @@ import org.fulcrum.runtime.platform.CallLayout;
 public final class LargeTransfer {
     /** Maximum size of one read or write on Linux, in bytes (read(2), NOTES). */
     static final long MAX_TRANSFER_BYTES = 0x7fff_f000L;
-
 
     /** Flags of a send that mean the same for a part: MSG_DONTWAIT, MSG_WAITALL, MSG_NOSIGNAL and MSG_MORE. */
     private static final int FLAGS_FOR_EACH_PART = 0x40 | MSG_WAITALL | 0x4000 | 0x8000;

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.guest.marshal;
 
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
+
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 

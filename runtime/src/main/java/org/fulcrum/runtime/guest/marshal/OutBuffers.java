@@ -13,7 +13,8 @@ public final class OutBuffers {
      * @param sent bytes that the buffer contained before the call; null if the buffer is only output
      * @param optional whether the call succeeds even if the buffer cannot be written
      */
-    @SuppressWarnings("ArrayRecordComponent") public // never compared
+    @SuppressWarnings("ArrayRecordComponent")
+    public // never compared
     record Target(long[] pieces, byte @Nullable [] sent, boolean optional) {}
 
     private final List<Target> targets = new ArrayList<>(2);

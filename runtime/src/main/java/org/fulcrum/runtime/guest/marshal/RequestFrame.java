@@ -1,14 +1,15 @@
 package org.fulcrum.runtime.guest.marshal;
 
 import static org.fulcrum.runtime.abi.OpenFlags.PATH_MAX;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_TRUNC;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_TRUNC;
+
 import java.util.Arrays;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.linux.proc.MappingQuery;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.proc.ProgramMemory;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /**

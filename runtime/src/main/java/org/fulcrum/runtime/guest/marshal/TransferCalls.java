@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.guest.marshal;
 
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.guest.marshal.NestedCalls.MessageDirection;
 import org.fulcrum.runtime.linux.proc.MappingQuery;

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Remembers polls with a timeout of 0 for which the home node found nothing ready. Repeated polls are answered on this

@@ -8,12 +8,12 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
-import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.trace.Ptrace;
 import org.fulcrum.runtime.linux.proc.Signals;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.proc.WaitStatus;
+import org.fulcrum.runtime.linux.trace.Injection;
+import org.fulcrum.runtime.linux.trace.Ptrace;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,8 +62,7 @@ public final class MaskedWaits {
      *
      * @return another stop of the thread that occurred meanwhile and needs the usual handling; null if there was none
      */
-    public @Nullable
-    WaitStatus deliverSignal(int hostTid) {
+    public @Nullable WaitStatus deliverSignal(int hostTid) {
         Long mask = interrupted.remove(hostTid);
         Registers program = mask == null ? null : ptrace.registers(hostTid);
         if (mask == null || program == null || !isInterrupted(program)) {

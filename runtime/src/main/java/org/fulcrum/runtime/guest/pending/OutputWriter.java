@@ -1,9 +1,9 @@
 package org.fulcrum.runtime.guest.pending;
 
-import org.fulcrum.runtime.guest.marshal.OutBuffers;
 import java.util.Arrays;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.guest.marshal.OutBuffers;
 import org.fulcrum.runtime.linux.proc.ProgramMemory;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Writes the output buffers of calls into a body's memory. Writes no bytes that the kernel has left alone, because

@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.guest.pending;
 
+import org.fulcrum.runtime.abi.SyscallRule;
 import org.fulcrum.runtime.guest.marshal.LargeTransfer;
 import org.fulcrum.runtime.guest.marshal.OutBuffers;
-import org.fulcrum.runtime.abi.SyscallRule;
 import org.jspecify.annotations.Nullable;
 
 /**

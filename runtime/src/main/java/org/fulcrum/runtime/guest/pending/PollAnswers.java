@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.guest.pending;
 
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.proc.ProgramMemory;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Writes the results of poll(2) and ppoll(2) into the body's memory. Like the kernel, writes only the reported events

@@ -11,11 +11,11 @@ import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.abi.SyscallRule;
 import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.linux.body.Body;
-import org.fulcrum.runtime.linux.state.CallMask;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.trace.Ptrace;
 import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.state.CallMask;
 import org.fulcrum.runtime.linux.state.TimerOverruns;
+import org.fulcrum.runtime.linux.trace.Ptrace;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 
 /**

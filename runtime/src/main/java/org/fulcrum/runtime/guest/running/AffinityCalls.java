@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
+import org.fulcrum.runtime.linux.sys.KernelException;
 
 /** Shows and changes the {@link ProcessorMasks} of the program's threads, as the kernel does with real affinities. */
 final class AffinityCalls {

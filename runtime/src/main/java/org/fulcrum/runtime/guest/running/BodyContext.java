@@ -1,15 +1,15 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.pending.CallMeter;
-import org.fulcrum.runtime.guest.link.ExitReport;
-import org.fulcrum.runtime.guest.link.HomeLink;
-import org.fulcrum.runtime.guest.pending.PendingCalls;
-import org.fulcrum.runtime.guest.marshal.RequestFrame;
-import org.fulcrum.runtime.guest.pending.ThreadIds;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.HostedBody;
+import org.fulcrum.runtime.guest.link.ExitReport;
+import org.fulcrum.runtime.guest.link.HomeLink;
+import org.fulcrum.runtime.guest.marshal.RequestFrame;
+import org.fulcrum.runtime.guest.pending.CallMeter;
+import org.fulcrum.runtime.guest.pending.PendingCalls;
+import org.fulcrum.runtime.guest.pending.ThreadIds;
 import org.fulcrum.runtime.linux.body.Body;
 import org.fulcrum.runtime.linux.body.Notifications;
 import org.fulcrum.runtime.platform.HomecomingCause;

@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.pending.ThreadIds;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.fulcrum.runtime.guest.pending.ThreadIds;
 import org.fulcrum.runtime.linux.body.Body;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.state.UsageReader;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ProcessorClock;

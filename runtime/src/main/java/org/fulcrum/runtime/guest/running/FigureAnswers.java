@@ -1,20 +1,20 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.marshal.CountedBuffers;
-import org.fulcrum.runtime.guest.pending.PendingCall;
-import org.fulcrum.runtime.guest.pending.PendingCalls;
-import org.fulcrum.runtime.guest.marshal.RequestFrame;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Locale;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.guest.marshal.CountedBuffers;
+import org.fulcrum.runtime.guest.marshal.RequestFrame;
+import org.fulcrum.runtime.guest.pending.PendingCall;
+import org.fulcrum.runtime.guest.pending.PendingCalls;
 import org.fulcrum.runtime.linux.body.Body;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.body.Notifications;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.state.UsageReader;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.ProcSelfFiles;

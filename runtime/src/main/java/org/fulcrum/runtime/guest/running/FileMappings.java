@@ -1,14 +1,12 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.link.CommandQueue;
-import org.fulcrum.runtime.guest.pending.PendingCall;
-import org.fulcrum.runtime.guest.marshal.RequestFrame;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_32BIT;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,11 +15,14 @@ import java.util.function.LongSupplier;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.guest.link.CommandQueue;
+import org.fulcrum.runtime.guest.marshal.RequestFrame;
+import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.linux.body.Body;
 import org.fulcrum.runtime.linux.body.BodyMappings;
+import org.fulcrum.runtime.linux.files.UserFiles;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.files.UserFiles;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;

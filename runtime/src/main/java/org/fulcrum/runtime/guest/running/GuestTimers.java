@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.pending.PendingCall;
 import static org.fulcrum.runtime.abi.ClockFlags.SIGEV_THREAD_ID;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Set;
@@ -11,9 +11,10 @@ import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.HostedBody;
+import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.linux.body.Body;
-import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadTimer;

@@ -1,15 +1,15 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.pending.PendingCall;
-import org.fulcrum.runtime.guest.pending.ThreadIds;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.core.residency.HostedBody;
+import org.fulcrum.runtime.guest.pending.PendingCall;
+import org.fulcrum.runtime.guest.pending.ThreadIds;
 import org.fulcrum.runtime.linux.body.Body;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.body.SessionWeight;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
-import org.fulcrum.runtime.linux.body.SessionWeight;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Repeats calls on this node that the home node has already executed. These calls set limits and priorities that this

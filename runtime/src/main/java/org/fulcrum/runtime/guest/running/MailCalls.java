@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.guest.running;
 
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Optional;
@@ -8,11 +9,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SeccompFilter;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.body.Notifications;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.mailbox.MailboxFile;
 
 /**

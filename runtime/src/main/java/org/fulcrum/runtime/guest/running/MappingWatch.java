@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.link.CommandQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,10 +11,11 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.guest.link.CommandQueue;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.state.UsageReader;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.BodyLayout;
 import org.fulcrum.runtime.platform.ProcessorClock;
 import org.fulcrum.runtime.platform.Vma;

@@ -1,8 +1,9 @@
 package org.fulcrum.runtime.guest.running;
 
 import static org.fulcrum.runtime.abi.FileControl.FALLOC_FL_KEEP_SIZE;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_TYPE;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_TYPE;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.pending.PendingCall;
 import java.lang.ref.Reference;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.linux.proc.ProcessMemoryFile;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.ProcSelfFiles;
 
 /**

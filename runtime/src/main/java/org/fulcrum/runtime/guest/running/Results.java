@@ -1,23 +1,24 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.link.CommandQueue;
-import org.fulcrum.runtime.guest.pending.EmptyPollCache;
-import org.fulcrum.runtime.guest.link.HomeLink;
-import org.fulcrum.runtime.guest.marshal.LargeTransfer;
-import org.fulcrum.runtime.guest.pending.MaskedWaits;
-import org.fulcrum.runtime.guest.pending.OutputWriter;
-import org.fulcrum.runtime.guest.pending.PendingCall;
-import org.fulcrum.runtime.guest.pending.PendingCalls;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SyscallRule.Kind;
-import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.guest.link.CommandQueue;
+import org.fulcrum.runtime.guest.link.HomeLink;
+import org.fulcrum.runtime.guest.marshal.LargeTransfer;
+import org.fulcrum.runtime.guest.pending.EmptyPollCache;
+import org.fulcrum.runtime.guest.pending.MaskedWaits;
+import org.fulcrum.runtime.guest.pending.OutputWriter;
+import org.fulcrum.runtime.guest.pending.PendingCall;
+import org.fulcrum.runtime.guest.pending.PendingCalls;
 import org.fulcrum.runtime.linux.body.Notifications;
+import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.RemainingTimeout;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.platform.CallLayout;

@@ -1,19 +1,19 @@
 package org.fulcrum.runtime.guest.running;
 
-import org.fulcrum.runtime.guest.link.HomeLink;
-import org.fulcrum.runtime.guest.pending.PendingCall;
-import org.fulcrum.runtime.guest.pending.PendingCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.core.residency.HostedBody;
+import org.fulcrum.runtime.guest.link.HomeLink;
+import org.fulcrum.runtime.guest.pending.PendingCall;
+import org.fulcrum.runtime.guest.pending.PendingCalls;
 import org.fulcrum.runtime.linux.body.Body;
-import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.linux.body.Notifications;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.sys.SignalInfo;
 import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.sys.SignalInfo;
 import org.fulcrum.runtime.linux.trace.TraceeEnded;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.Frames;

@@ -1,5 +1,6 @@
 /**
- * Serves a body while it runs. {@code NotificationLoop} takes its calls, {@code Results} ends them, and {@code BodyTracing} handles the stops of its threads.
+ * Serves a body while it runs. {@code NotificationLoop} takes its calls, {@code Results} ends them, and
+ * {@code BodyTracing} handles the stops of its threads.
  *
  * <p>An instance belongs to one thread, unless its class comment allows more.
  */

@@ -1,16 +1,17 @@
 package org.fulcrum.runtime.linux.body;
 
-import org.fulcrum.runtime.linux.memory.FileCopies;
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_NORESERVE;
-import static org.fulcrum.runtime.abi.OpenFlags.MFD_CLOEXEC;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_ANONYMOUS;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_NORESERVE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE;
+import static org.fulcrum.runtime.abi.OpenFlags.MFD_CLOEXEC;
+
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.memory.FileCopies;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.trace.Injection;
 
 /** Maps files of this node into a body while its program runs. All methods must run on the body's tracer thread. */
 public final class BodyMappings {

@@ -1,14 +1,14 @@
 package org.fulcrum.runtime.linux.body;
 
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.SignalInfo;
-import org.fulcrum.runtime.linux.state.SignalRequeue;
-import org.fulcrum.runtime.linux.state.TimerOverruns;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.state.SignalRequeue;
+import org.fulcrum.runtime.linux.state.TimerOverruns;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.SignalInfo;
+import org.fulcrum.runtime.linux.trace.Injection;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 
 /**

@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.linux.body;
 
-import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.fulcrum.runtime.linux.sys.ChildProcesses;
 
 /**
  * An almost idle helper program (native-btl/launcher/fulcrum-idler.c). At startup, a node moves this program to itself,

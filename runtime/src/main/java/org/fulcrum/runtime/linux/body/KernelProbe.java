@@ -1,16 +1,7 @@
 package org.fulcrum.runtime.linux.body;
 
-import org.fulcrum.runtime.linux.deputy.DeputyMemory;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.trace.HomeVdso;
-import org.fulcrum.runtime.linux.sys.HostUser;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.KernelFeatures;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.pages.PageScan;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.state.ThreadTimers;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_NO_NEW_PRIVS;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,6 +12,16 @@ import java.util.function.BooleanSupplier;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SeccompFilter;
+import org.fulcrum.runtime.linux.deputy.DeputyMemory;
+import org.fulcrum.runtime.linux.pages.PageScan;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.state.ThreadTimers;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.HostUser;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.trace.HomeVdso;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.linux.body;
 
-import org.fulcrum.runtime.linux.proc.WaitStatus;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.linux.proc.WaitStatus;
 
 /**
  * The system calls of a body that the runtime must answer. A thread waits in such a call until it gets its answer; only

@@ -1,16 +1,17 @@
 package org.fulcrum.runtime.linux.body;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.KernelFeatures;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import static org.fulcrum.runtime.abi.PollEvents.POLLHUP;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
-import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.KernelFeature;
 
 /**

@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.linux.body;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.proc.Niceness;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.Niceness;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 
 /**
  * Lets the niceness of a body count against the programs of other sessions. With autogroups, all sessions get equal

@@ -1,12 +1,7 @@
 package org.fulcrum.runtime.linux.body;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.trace.Ptrace;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.linux.trace.Tracer;
-import org.fulcrum.runtime.linux.proc.WaitStatus;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -21,6 +16,12 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.abi.SeccompFilter;
+import org.fulcrum.runtime.linux.proc.WaitStatus;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.trace.Ptrace;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.linux.trace.Tracer;
 
 /**
  * Receives a body's system calls as stops for its tracer, on kernels without SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV.
@@ -33,7 +34,6 @@ import org.fulcrum.runtime.abi.SeccompFilter;
 final class TracedCalls implements Notifications {
     /** Timeout for the answer to a call of a thread that is being single-stepped, in seconds. */
     private static final long STEP_TIMEOUT_SECONDS = 15;
-
 
     private final Tracer tracer;
     private final Ptrace ptrace;

@@ -1,10 +1,7 @@
 package org.fulcrum.runtime.linux.body;
 
-import org.fulcrum.runtime.linux.sys.ChildProcesses;
-import org.fulcrum.runtime.linux.sys.HostUser;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.proc.Signals;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,6 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.ChildProcesses;
+import org.fulcrum.runtime.linux.sys.HostUser;
 
 /**
  * The empty process in which a body is built. It has its own namespaces (native-btl/launcher/fulcrum-vessel.c). Closing

@@ -1,13 +1,13 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.proc.RemoteMemory;
-import org.fulcrum.runtime.linux.proc.Signals;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.RemoteMemory;
+import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.platform.Vma;
 
 /**

@@ -1,19 +1,20 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.KernelFeatures;
-import org.fulcrum.runtime.linux.memory.MemoryDescriptors;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.memory.SealedPages;
-import static org.fulcrum.runtime.abi.MapFlags.MADV_REMOVE;
-import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED_LOCKED;
 import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED_LOCKED;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_REMOVE;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.memory.MemoryDescriptors;
+import org.fulcrum.runtime.linux.memory.SealedPages;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OpenMemory;
@@ -23,11 +24,8 @@ import org.fulcrum.runtime.platform.Vma;
 /** Decides which memory of a process is freed when the process becomes a deputy. Thread-safe. */
 public final class DeputyMemory {
 
-
-
     /** FALLOC_FL_KEEP_SIZE and FALLOC_FL_PUNCH_HOLE (fallocate(2)). */
     private static final int PUNCH_HOLE = 0x1 | 0x2;
-
 
     /** Indexes of arg_start and env_end in {@link ProcFs#stat} (proc_pid_stat(5)). */
     private static final int ARG_START_INDEX = 45;

@@ -1,25 +1,11 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.trace.DeputyGuard;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.proc.PidNamespace;
-import org.fulcrum.runtime.linux.trace.Ptrace;
-import org.fulcrum.runtime.linux.state.ResourceLimits;
-import org.fulcrum.runtime.linux.state.SettingsCalls;
-import org.fulcrum.runtime.linux.proc.SignalDescriptors;
-import org.fulcrum.runtime.linux.state.SignalRemoval;
-import org.fulcrum.runtime.linux.proc.Signals;
-import org.fulcrum.runtime.linux.state.ThreadRebuild;
-import org.fulcrum.runtime.linux.state.ThreadTimers;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import static org.fulcrum.runtime.abi.FileControl.F_DUPFD_CLOEXEC;
+import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
 import static org.fulcrum.runtime.abi.SignalNumbers.SA_RESTORER;
-import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -32,7 +18,22 @@ import java.util.TreeMap;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.proc.PidNamespace;
+import org.fulcrum.runtime.linux.proc.SignalDescriptors;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.linux.state.SettingsCalls;
+import org.fulcrum.runtime.linux.state.SignalRemoval;
+import org.fulcrum.runtime.linux.state.ThreadRebuild;
+import org.fulcrum.runtime.linux.state.ThreadTimers;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.trace.DeputyGuard;
+import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.Ptrace;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.TraceeDescriptors.Pair;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
@@ -84,8 +85,7 @@ public final class DeputyParking {
          */
         public boolean moveSocket(int descriptor, Mirrors.Mirror idleMirror) {
             int slot = Objects.requireNonNull(runtimeDescriptors().get(descriptor));
-            long newDescriptor =
-                    mirrors.call(idleMirror, Nr.FCNTL, descriptor, F_DUPFD_CLOEXEC, minDescriptor);
+            long newDescriptor = mirrors.call(idleMirror, Nr.FCNTL, descriptor, F_DUPFD_CLOEXEC, minDescriptor);
             if (Kernel.failed(newDescriptor)) {
                 return false;
             }

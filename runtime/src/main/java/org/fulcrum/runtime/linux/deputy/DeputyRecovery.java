@@ -1,10 +1,5 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.trace.DeputyGuard;
-import org.fulcrum.runtime.linux.trace.Parasite;
-import org.fulcrum.runtime.linux.net.RuntimeSockets;
-import org.fulcrum.runtime.linux.proc.SignalDescriptors;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +9,11 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.net.RuntimeSockets;
+import org.fulcrum.runtime.linux.proc.SignalDescriptors;
+import org.fulcrum.runtime.linux.trace.DeputyGuard;
+import org.fulcrum.runtime.linux.trace.Parasite;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 
 /**

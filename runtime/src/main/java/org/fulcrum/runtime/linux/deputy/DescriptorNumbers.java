@@ -1,14 +1,15 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.state.ResourceLimits;
-import org.fulcrum.runtime.linux.state.RuntimeLimits;
-import org.fulcrum.runtime.linux.net.RuntimeSockets;
 import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.net.RuntimeSockets;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.linux.state.RuntimeLimits;
 
 /** Chooses the numbers of the runtime's descriptors in a deputy. Thread-safe. */
 public final class DescriptorNumbers {

@@ -1,18 +1,18 @@
 package org.fulcrum.runtime.linux.deputy;
 
+import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.linux.memory.FileViews;
-import org.fulcrum.runtime.linux.trace.HomeVdso;
-import org.fulcrum.runtime.linux.state.InterruptedWaits;
 import org.fulcrum.runtime.linux.memory.MemoryLayout;
 import org.fulcrum.runtime.linux.memory.ReadOnlyFiles;
+import org.fulcrum.runtime.linux.state.InterruptedWaits;
 import org.fulcrum.runtime.linux.state.SettingsCalls;
 import org.fulcrum.runtime.linux.state.ThreadRebuild;
 import org.fulcrum.runtime.linux.state.ThreadTimers;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.state.UnstartedTransfers;
 import org.fulcrum.runtime.linux.state.UsageHooks;
-import java.util.List;
-import java.util.Optional;
+import org.fulcrum.runtime.linux.trace.HomeVdso;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;

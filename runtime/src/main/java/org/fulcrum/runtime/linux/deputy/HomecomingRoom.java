@@ -1,23 +1,24 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.state.ResourceLimits;
-import org.fulcrum.runtime.linux.sys.SignalInfo;
-import org.fulcrum.runtime.linux.state.SignalRequeue;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_SIGPENDING;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_AS;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_DATA;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_FIXED_ANONYMOUS_NORESERVE;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_AS;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_DATA;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_SIGPENDING;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.linux.state.SignalRequeue;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.sys.SignalInfo;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 
@@ -81,8 +82,7 @@ final class HomecomingRoom {
                 .map(figures -> Long.parseLong(figures.substring(0, figures.indexOf('/'))))
                 .orElse(0L);
         long hard = limits.get(2 * RLIMIT_SIGPENDING + 1);
-        if (!raise(limits, RLIMIT_SIGPENDING, queued + waiting + SPARE_SIGNALS)
-                && hard < queued + waiting) {
+        if (!raise(limits, RLIMIT_SIGPENDING, queued + waiting + SPARE_SIGNALS) && hard < queued + waiting) {
             throw new KernelException(
                     "queueing " + waiting + " waiting signals under RLIMIT_SIGPENDING of process " + process.pid(),
                     Errno.EAGAIN);

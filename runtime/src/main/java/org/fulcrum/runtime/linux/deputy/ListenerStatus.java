@@ -1,11 +1,12 @@
 package org.fulcrum.runtime.linux.deputy;
 
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
-import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
-import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
-import org.fulcrum.runtime.abi.Nr;
 
 /**
  * Shows which signals are pending for a whole deputy, and whether its signal listener is running. All readings use one

@@ -1,18 +1,8 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.trace.DeputyGuard;
-import org.fulcrum.runtime.linux.state.DescriptorOwner;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.proc.PidNamespace;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.proc.RemoteMemory;
-import org.fulcrum.runtime.linux.net.RuntimeSockets;
-import org.fulcrum.runtime.linux.proc.Signals;
-import org.fulcrum.runtime.linux.state.ThreadRebuild;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -25,6 +15,17 @@ import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.net.RuntimeSockets;
+import org.fulcrum.runtime.linux.proc.PidNamespace;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.RemoteMemory;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.state.DescriptorOwner;
+import org.fulcrum.runtime.linux.state.ThreadRebuild;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.trace.DeputyGuard;
 import org.jspecify.annotations.Nullable;
 
 /**

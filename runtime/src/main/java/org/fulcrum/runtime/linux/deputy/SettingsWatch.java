@@ -1,10 +1,7 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.proc.PidNamespace;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.state.ResourceLimits;
-import org.fulcrum.runtime.linux.proc.Scheduling;
 import static org.fulcrum.runtime.abi.Rlimit.PRIO_PROCESS;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -15,6 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.PidNamespace;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Scheduling;
+import org.fulcrum.runtime.linux.state.ResourceLimits;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.ThreadScheduling;
@@ -27,7 +28,6 @@ import org.fulcrum.runtime.platform.ThreadScheduling;
 public final class SettingsWatch {
     /** Max number of threads that are checked per call, besides the first thread. */
     private static final int MAX_THREADS = 64;
-
 
     private final int pid;
     private final TreeMap<Integer, ThreadScheduling> expected = new TreeMap<>();

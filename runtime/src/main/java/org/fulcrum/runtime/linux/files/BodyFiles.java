@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.linux.files;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
 import java.util.HashMap;
 import java.util.Map;
+import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.platform.FileIdentity;
 
 /** The only files that a new body may map. The runtime opens them, because a body sees no files. Thread-safe. */

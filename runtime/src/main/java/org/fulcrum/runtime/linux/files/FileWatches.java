@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.linux.files;
 
-import org.fulcrum.runtime.linux.proc.DescriptorTable;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.linux.proc.DescriptorTable;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.platform.Vma;
 
 /**

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.files;
 
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.HashSet;
 import java.util.Set;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 
 /**
  * Finds files that are open for writing, where no lease can show this. Compares only paths, because the status of a

@@ -1,13 +1,10 @@
 package org.fulcrum.runtime.linux.files;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.proc.MappingFile;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import static org.fulcrum.runtime.abi.FileControl.F_RDLCK;
 import static org.fulcrum.runtime.abi.FileControl.F_GETLEASE;
+import static org.fulcrum.runtime.abi.FileControl.F_RDLCK;
 import static org.fulcrum.runtime.abi.FileControl.F_SETLEASE;
 import static org.fulcrum.runtime.abi.FileControl.F_SETOWN;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +16,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.MappingFile;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.Vma;
 
 /**
@@ -28,7 +29,6 @@ import org.fulcrum.runtime.platform.Vma;
  * Thread-safe.
  */
 public final class ReadLeases implements AutoCloseable {
-
 
     /** Number of files from which {@link #add} fails. Each lease needs a descriptor of the runtime. */
     private static final int MAX_FILES = 256;

@@ -1,18 +1,19 @@
 package org.fulcrum.runtime.linux.files;
 
+import static org.fulcrum.runtime.abi.OpenFlags.AT_EACCESS_EMPTY_PATH;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_PATH_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.RESOLVE_NO_MAGICLINKS;
+import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
+
+import java.nio.charset.StandardCharsets;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.HostUser;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
-import static org.fulcrum.runtime.abi.OpenFlags.AT_EACCESS_EMPTY_PATH;
-import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
-import static org.fulcrum.runtime.abi.OpenFlags.RESOLVE_NO_MAGICLINKS;
-import static org.fulcrum.runtime.abi.OpenFlags.O_PATH_CLOEXEC;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
-import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
-import java.nio.charset.StandardCharsets;
-import org.fulcrum.runtime.abi.Errno;
-import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.FileIdentity;
 
 /**
@@ -25,8 +26,6 @@ import org.fulcrum.runtime.platform.FileIdentity;
 public record UserFiles(FileHashes hashes, HostUser user) {
     private static final int OPEN_HOW_BYTES = 24;
     private static final int OPEN_HOW_RESOLVE = 16;
-
-
 
     /** Compares a file of another node with the local file of the same path. Does not open the file. */
     public FileIdentity.Match compare(FileIdentity other) {

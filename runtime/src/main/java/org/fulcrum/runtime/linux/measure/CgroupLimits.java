@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.proc.KernelText;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /**
  * Limits and usage of this node's control groups: v1, v2 or both mounted side by side. The tightest limit between the

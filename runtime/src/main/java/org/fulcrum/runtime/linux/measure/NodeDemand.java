@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.proc.ProcStat;
 import org.fulcrum.runtime.linux.proc.ThreadTimes;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /**
  * Measures how many processors this node's processes would use now if enough were available. The demand is the time in

@@ -2,8 +2,8 @@ package org.fulcrum.runtime.linux.measure;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.proc.KernelText;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /**
  * Memory of this node: the machine's memory, or the part that the tightest control group allows.

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux.measure;
 
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.linux.proc.CommandLine;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.proc.KernelText;
 import org.fulcrum.runtime.linux.proc.ProcStat;
 import org.fulcrum.runtime.linux.proc.ThreadTimes;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.platform.ProcessProbe;
 import org.fulcrum.runtime.platform.ProcessReading;
 

@@ -5,8 +5,8 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.proc.ProcStat;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /**
  * Load of this node: the number of runnable threads, averaged over 1 minute like the kernel's load average. On a whole

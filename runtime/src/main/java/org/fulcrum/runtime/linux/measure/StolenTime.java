@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.linux.measure;
 
 import java.nio.file.Path;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.proc.KernelText;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /**
  * Measures the processor time that the hypervisor takes from this machine while its processors have work. Reads

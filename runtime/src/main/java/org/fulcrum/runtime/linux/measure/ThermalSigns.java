@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.proc.KernelText;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /**
  * Reads signs of overheated processors below {@code /sys/devices/system/cpu}. Intel's machine check driver counts

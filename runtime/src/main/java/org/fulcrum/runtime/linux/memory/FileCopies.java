@@ -1,10 +1,8 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED_FIXED_NORESERVE;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_FIXED_NORESERVE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED_FIXED_NORESERVE;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.platform.VmaFlag;
 
@@ -28,7 +29,6 @@ public final class FileCopies {
 
     /** Max length of the name for memfd_create(2), in bytes. */
     private static final int MAX_NAME_BYTES = 249;
-
 
     private final TracedProcess process;
     private final Map<Vma, Long> descriptors = new LinkedHashMap<>();

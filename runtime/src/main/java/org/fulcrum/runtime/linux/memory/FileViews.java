@@ -1,10 +1,9 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import static org.fulcrum.runtime.abi.MapFlags.MREMAP_DONTUNMAP;
 import static org.fulcrum.runtime.abi.MapFlags.MREMAP_MAYMOVE_FIXED;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.Vma;
 
 /**

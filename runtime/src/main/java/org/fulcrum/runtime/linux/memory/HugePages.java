@@ -1,17 +1,18 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.sys.KernelFiles;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
 import static org.fulcrum.runtime.abi.MapFlags.MADV_POPULATE_WRITE;
+import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
 import static org.fulcrum.runtime.abi.Prctl.PR_GET_THP_DISABLE;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_THP_DISABLE;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;
@@ -23,7 +24,6 @@ import org.fulcrum.runtime.platform.VmaFlag;
  * only small pages. Confined to the tracer thread.
  */
 public final class HugePages {
-
 
     private static final Path SETTING = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 

@@ -1,11 +1,8 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.pages.SharedPages;
 import static org.fulcrum.runtime.abi.FileControl.F_GET_SEALS;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -16,6 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.pages.SharedPages;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.SharedObject;

@@ -1,23 +1,17 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.files.BodyFiles;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.trace.HomeVdso;
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.sys.KernelFeatures;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY_CLOEXEC;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR_CLOEXEC_NOFOLLOW;
-import static org.fulcrum.runtime.abi.MapFlags.MLOCK_ONFAULT;
-import static org.fulcrum.runtime.abi.Prctl.PR_SET_MM_MAP;
-import static org.fulcrum.runtime.abi.Prctl.PR_SET_MM;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_ANONYMOUS;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_GROWSDOWN;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_NORESERVE;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_ANONYMOUS;
+import static org.fulcrum.runtime.abi.MapFlags.MLOCK_ONFAULT;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR_CLOEXEC_NOFOLLOW;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_MM;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_MM_MAP;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -27,7 +21,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.files.BodyFiles;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
+import org.fulcrum.runtime.linux.trace.HomeVdso;
+import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.MappingDiff;
 import org.fulcrum.runtime.platform.PageRuns;
@@ -48,7 +49,6 @@ public final class MemoryLayout {
     /** Max number of descriptors that wait in a socket. With about 270, the sender would block. */
     private static final int FILES_PER_BATCH = 64;
 
-
     private final TracedProcess process;
     private final ProcessImage image;
     private final PageRuns runs;
@@ -62,7 +62,8 @@ public final class MemoryLayout {
     /** The files of a new body, and the sockets over which the body receives them. */
     private record FileSupply(BodyFiles files, TraceeDescriptors.Pair channel) {}
 
-    public MemoryLayout(TracedProcess process, ProcessImage image, PageRuns runs, List<Vma> missingFiles, HomeVdso vdso) {
+    public MemoryLayout(
+            TracedProcess process, ProcessImage image, PageRuns runs, List<Vma> missingFiles, HomeVdso vdso) {
         this.process = process;
         this.image = image;
         this.runs = runs;

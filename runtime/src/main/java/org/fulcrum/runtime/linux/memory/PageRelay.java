@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.net.StreamSocket;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.ref.Reference;
@@ -9,6 +7,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Carries pages between a process and an encrypted stream. The process has no keys. It gets one end of a local socket

@@ -1,9 +1,8 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -12,7 +11,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProtectionOverrides;

@@ -1,13 +1,13 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.net.StreamSocket;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
-import org.fulcrum.runtime.linux.trace.Tracer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.LongConsumer;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
+import org.fulcrum.runtime.linux.trace.Tracer;
 import org.fulcrum.runtime.platform.PageRuns;
 
 /**

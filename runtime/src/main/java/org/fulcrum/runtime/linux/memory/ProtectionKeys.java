@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -10,6 +10,7 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.XsaveLayout;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 
@@ -23,7 +24,6 @@ public final class ProtectionKeys {
 
     /** The last page below 2^47, which the kernel does not map. */
     private static final long UNMAPPED_PAGE = 0x7fff_ffff_f000L;
-
 
     private final TracedProcess process;
 

@@ -1,15 +1,15 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.proc.RemoteMemory;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.RemoteMemory;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 

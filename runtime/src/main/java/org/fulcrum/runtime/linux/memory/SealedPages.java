@@ -1,10 +1,11 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS_NORESERVE;
+
 import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;

@@ -1,18 +1,19 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED_FIXED_NORESERVE;
 import static org.fulcrum.runtime.abi.OpenFlags.MFD_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.SharedObject;
 import org.fulcrum.runtime.platform.Vma;
@@ -23,7 +24,6 @@ import org.fulcrum.runtime.platform.Vma;
  * process can reach the old one. Confined to the tracer thread.
  */
 final class SharedObjects {
-
 
     private final TracedProcess process;
     private final List<OpenMemory> openMemory;

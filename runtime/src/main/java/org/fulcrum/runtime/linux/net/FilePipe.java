@@ -1,15 +1,16 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import static org.fulcrum.runtime.abi.FileControl.F_GETPIPE_SZ;
 import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * A pipe that moves bytes from files to sockets without copying them (splice(2)). The pipe contains references to the

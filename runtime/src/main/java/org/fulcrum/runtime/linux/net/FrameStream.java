@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +10,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
 

@@ -1,18 +1,19 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.abi.Errno;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_PEERCRED;
-import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_PEERCRED;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
+
 import com.sun.jna.LastErrorException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.KernelException;
 
 /**
  * The connection of one client to a {@link LocalSocket}: identifies the client and exchanges lines of text with it.

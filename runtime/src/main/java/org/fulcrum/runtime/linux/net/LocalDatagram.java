@@ -1,9 +1,10 @@
 package org.fulcrum.runtime.linux.net;
 
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
+
 import com.sun.jna.LastErrorException;
 import java.nio.charset.StandardCharsets;
 

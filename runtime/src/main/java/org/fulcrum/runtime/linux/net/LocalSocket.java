@@ -1,16 +1,17 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.abi.Errno;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SHUT_RDWR;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+
 import com.sun.jna.LastErrorException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.fulcrum.runtime.abi.Errno;
 
 /**
  * A listening Unix stream socket that identifies its clients. The socket uses functions of the C library, because
@@ -68,8 +69,7 @@ public final class LocalSocket implements AutoCloseable {
     public LocalConnection accept(int idleMillis) throws IOException {
         while (!closed) {
             try {
-                return LocalConnection.of(
-                        SocketCalls.accept4(fd, new byte[0], new int[1], SOCK_CLOEXEC), idleMillis);
+                return LocalConnection.of(SocketCalls.accept4(fd, new byte[0], new int[1], SOCK_CLOEXEC), idleMillis);
             } catch (LastErrorException failed) {
                 if (closed) {
                     break;

@@ -1,11 +1,12 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_PROTOCOL;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
 import static org.fulcrum.runtime.abi.SocketFlags.SHUT_RDWR;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_PROTOCOL;
+
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
 
 /** The TCP connections of another process. */
 public final class ProcessConnections {

@@ -1,14 +1,15 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_SEQPACKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVLOWAT;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
-import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.fulcrum.runtime.linux.sys.Descriptors;
 
 /**
  * Marks the sockets that a runtime creates in a deputy, so that the next runtime can distinguish them from the

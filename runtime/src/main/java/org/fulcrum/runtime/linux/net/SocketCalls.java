@@ -1,16 +1,7 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.abi.Errno;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_PEERCRED;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
-import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
-import static org.fulcrum.runtime.abi.SocketFlags.SHUT_RDWR;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import java.util.Arrays;

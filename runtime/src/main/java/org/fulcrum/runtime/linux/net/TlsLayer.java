@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Encrypts and decrypts the bytes of a {@link StreamSocket}. One thread may read while another writes. The reader never

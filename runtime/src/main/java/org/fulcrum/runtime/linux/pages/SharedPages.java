@@ -1,14 +1,15 @@
 package org.fulcrum.runtime.linux.pages;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.proc.MappingFile;
-import static org.fulcrum.runtime.abi.FileControl.SEEK_HOLE;
 import static org.fulcrum.runtime.abi.FileControl.SEEK_DATA;
+import static org.fulcrum.runtime.abi.FileControl.SEEK_HOLE;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.MappingFile;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;

@@ -1,14 +1,15 @@
 package org.fulcrum.runtime.linux.pages;
 
+import static org.fulcrum.runtime.abi.MapFlags.MADV_HUGEPAGE;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_NOHUGEPAGE;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
+import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
-import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
-import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
-import static org.fulcrum.runtime.abi.MapFlags.MADV_NOHUGEPAGE;
-import static org.fulcrum.runtime.abi.MapFlags.MADV_HUGEPAGE;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
-import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.Vma;
 
 /**
@@ -39,8 +40,7 @@ final class ZeroPages implements AutoCloseable {
             Kernel.call(Nr.MADVISE, small, PAGE_BYTES, MADV_NOHUGEPAGE);
             smallFrame = frameAt(pagemap, small);
             firstHugeFrame = frameAt(pagemap, huge);
-            boolean isHuge =
-                    frameAt(pagemap, huge + PAGE_BYTES) == firstHugeFrame + 1 && isZeroPage(pagemap, huge);
+            boolean isHuge = frameAt(pagemap, huge + PAGE_BYTES) == firstHugeFrame + 1 && isZeroPage(pagemap, huge);
             hugeFrames = isHuge ? HUGE_PAGE_BYTES / PAGE_BYTES : 0;
         } finally {
             Descriptors.close(pagemap);

@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.linux.proc;
 
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /** Returns the command lines of processes as text for display. */
 public final class CommandLine {

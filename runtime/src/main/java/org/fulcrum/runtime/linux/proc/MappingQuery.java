@@ -1,13 +1,14 @@
 package org.fulcrum.runtime.linux.proc;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+
 import java.lang.ref.Reference;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Asks the kernel whether memory of a process is mapped writable (PROCMAP_QUERY, Linux 6.11). Unlike a test write, the

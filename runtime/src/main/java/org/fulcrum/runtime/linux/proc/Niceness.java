@@ -1,10 +1,11 @@
 package org.fulcrum.runtime.linux.proc;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
 import static org.fulcrum.runtime.abi.Rlimit.PRIO_PROCESS;
+
 import java.util.Collection;
 import java.util.Iterator;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Kernel;
 
 /** Sets the nice value of threads (setpriority(2)). On Linux, each thread has its own nice value. */
 public final class Niceness {
@@ -13,7 +14,6 @@ public final class Niceness {
 
     /** Nice value of a node's runtime. The scheduler gives such a thread the weight of nine ordinary threads. */
     private static final int RUNTIME = -10;
-
 
     /** The system call getpriority returns this number minus the nice value. */
     private static final int ORIGIN = 20;

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux.proc;
 
 import static org.fulcrum.runtime.abi.Prctl.CAP_IPC_LOCK;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -16,7 +17,6 @@ public final class Privileges {
 
     /** CAP_WAKE_ALARM, which pam_systemd(8) gives to all processes of a local session. */
     private static final long SESSION_CAPABILITIES = 1L << 35;
-
 
     private Privileges() {}
 

@@ -1,8 +1,9 @@
 package org.fulcrum.runtime.linux.proc;
 
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import static org.fulcrum.runtime.abi.ClockFlags.TIMER_ABSTIME;
+
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Shortens the timeouts of interrupted system calls. Some calls write the remaining time back to the program's memory

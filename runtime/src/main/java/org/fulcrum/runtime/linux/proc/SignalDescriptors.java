@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux.proc;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
 import java.io.IOException;
 import java.util.Map;
 

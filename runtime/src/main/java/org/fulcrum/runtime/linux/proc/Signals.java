@@ -1,38 +1,20 @@
 package org.fulcrum.runtime.linux.proc;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGWINCH;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGURG;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGTTOU;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGTTIN;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGTSTP;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGCONT;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGXCPU;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGUSR1;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCONT;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTSTP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTTIN;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTTOU;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGURG;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGWINCH;
+
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Kernel;
 
 /** Sends signals, and knows their default actions (signal(7)). Thread-safe. */
 public final class Signals {
-
-
-
-
-
-
-
-
-
-
-
-
-
 
     /**
      * Cancels a blocked call of a mirror thread. glibc reserves this number and sends it only to threads of its own

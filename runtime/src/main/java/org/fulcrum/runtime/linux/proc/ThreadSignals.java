@@ -1,7 +1,8 @@
 package org.fulcrum.runtime.linux.proc;
 
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

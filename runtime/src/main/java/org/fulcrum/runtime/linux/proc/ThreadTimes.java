@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.proc;
 
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /**
  * Measures how long the threads of one process have run and have waited for a processor. The sum is their demand: the

@@ -1,19 +1,10 @@
 package org.fulcrum.runtime.linux.proc;
 
-import org.fulcrum.runtime.linux.sys.SignalInfo;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.fulcrum.runtime.abi.Errno;
-import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.abi.ParasiteLayout;
-import org.fulcrum.runtime.linux.trace.Injection.Step;
-import org.fulcrum.runtime.platform.KernelFeature;
-import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.linux.sys.SignalInfo;
 import org.fulcrum.runtime.platform.ThreadTimer;
 
 /** Reads the timers of a process that signal one specific thread. Thread-safe. */

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux.proc;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
+
 /**
  * Status that wait4(2) has returned for one traced thread.
  *

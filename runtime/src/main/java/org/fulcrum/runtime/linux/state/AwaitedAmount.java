@@ -1,16 +1,17 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.files.FileKinds;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITFORONE;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_ERRQUEUE;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_OOB;
 import static org.fulcrum.runtime.abi.FileControl.RWF_NOWAIT;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_ERRQUEUE;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_OOB;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITFORONE;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.IntFunction;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.TransferRules;
+import org.fulcrum.runtime.linux.files.FileKinds;
 
 /**
  * Finds out how many bytes or messages a transfer waits for before it returns. If a call has returned fewer, then it
@@ -19,7 +20,6 @@ import org.fulcrum.runtime.abi.TransferRules;
 public final class AwaitedAmount {
     /** Amount of a call that waits for everything that the program has requested. */
     public static final long ALL = Long.MAX_VALUE;
-
 
     private AwaitedAmount() {}
 

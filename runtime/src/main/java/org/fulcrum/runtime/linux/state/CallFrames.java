@@ -1,9 +1,7 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.trace.Parasite;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -13,6 +11,9 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.trace.Parasite;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 
 /**
  * Lets threads continue an interrupted call with other arguments than the program has given. The thread makes the call
@@ -40,7 +41,6 @@ final class CallFrames {
      * (System V ABI, 3.2.2), and the timeouts that {@link InterruptedWaits} stores below it.
      */
     private static final int GAP_BYTES = 176;
-
 
     private final TracedProcess process;
     private final FinishCodeRegion region;

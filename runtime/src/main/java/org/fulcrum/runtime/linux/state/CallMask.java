@@ -1,14 +1,15 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.proc.Signals;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 
 /**
  * The signal mask of a call such as ppoll(2), which replaces the thread's mask during the call. A thread whose call was

@@ -1,10 +1,5 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.proc.RemainingTimeout;
-import org.fulcrum.runtime.linux.proc.SleepTimes;
-import org.fulcrum.runtime.linux.trace.StoppedCalls;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +9,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.proc.RemainingTimeout;
+import org.fulcrum.runtime.linux.proc.SleepTimes;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.trace.StoppedCalls;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.Vma;
 import org.jspecify.annotations.Nullable;

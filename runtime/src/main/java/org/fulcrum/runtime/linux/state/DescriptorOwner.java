@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.state;
 
-
 /** A running process whose descriptors the runtime can copy. */
 public interface DescriptorOwner {
     /** Returns the pid of the process. */

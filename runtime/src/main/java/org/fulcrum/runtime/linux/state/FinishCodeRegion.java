@@ -1,11 +1,11 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.CodeRegion;
-import org.fulcrum.runtime.linux.trace.Parasite;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.trace.CodeRegion;
+import org.fulcrum.runtime.linux.trace.Parasite;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 
 /**
  * A {@link CodeRegion} with the code with which threads complete calls that a move has interrupted

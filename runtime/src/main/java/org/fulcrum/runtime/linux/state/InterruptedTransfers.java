@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import static org.fulcrum.runtime.abi.FileControl.SPLICE_F_NONBLOCK;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.abi.TransferRules;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 
 /**
  * Computes the rest of reads and writes that were interrupted because their thread was stopped. The kernel ends such a

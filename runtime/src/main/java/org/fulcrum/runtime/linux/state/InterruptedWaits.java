@@ -1,19 +1,20 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.proc.RemainingTimeout;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAIT;
-import static org.fulcrum.runtime.abi.FutexOps.FUTEX_COMMAND;
-import static org.fulcrum.runtime.abi.ClockFlags.TIMER_ABSTIME;
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC;
+import static org.fulcrum.runtime.abi.ClockFlags.TIMER_ABSTIME;
+import static org.fulcrum.runtime.abi.FutexOps.FUTEX_COMMAND;
+import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAIT;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.proc.RemainingTimeout;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.trace.Injection;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
 
@@ -29,7 +30,6 @@ import org.fulcrum.runtime.platform.ThreadImage;
 public final class InterruptedWaits {
     /** Min waited time that is subtracted from a timeout, in nanoseconds. */
     private static final long MIN_WAITED_NANOS = 1_000_000;
-
 
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NANOS_PER_SECOND = 1_000_000_000;

@@ -1,21 +1,22 @@
 package org.fulcrum.runtime.linux.state;
 
+import static org.fulcrum.runtime.abi.FileControl.ICANON;
+import static org.fulcrum.runtime.abi.FileControl.TCGETS;
+import static org.fulcrum.runtime.abi.FileControl.TIOCGPTN;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.PollEvents.POLLERR;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_ERROR;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVLOWAT;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
+
+import java.util.function.IntUnaryOperator;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
-import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
-import static org.fulcrum.runtime.abi.PollEvents.POLLERR;
-import static org.fulcrum.runtime.abi.FileControl.ICANON;
-import static org.fulcrum.runtime.abi.FileControl.TIOCGPTN;
-import static org.fulcrum.runtime.abi.FileControl.TCGETS;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVLOWAT;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_ERROR;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
-import java.util.function.IntUnaryOperator;
-import org.fulcrum.runtime.abi.Nr;
 
 /**
  * A copy of a descriptor of another process. Reports the state of the file, and the settings that decide how long calls
@@ -110,8 +111,7 @@ public final class OpenFileCopy implements AutoCloseable {
 
     private boolean readOption(int option) {
         value.putInt(VALUE_BYTES, VALUE_BYTES);
-        return Kernel.call(Nr.GETSOCKOPT, fd, SOL_SOCKET, option, value.address(), value.at(VALUE_BYTES), 0)
-                == 0;
+        return Kernel.call(Nr.GETSOCKOPT, fd, SOL_SOCKET, option, value.address(), value.at(VALUE_BYTES), 0) == 0;
     }
 
     @Override

@@ -1,13 +1,13 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.Parasite;
-import org.fulcrum.runtime.linux.sys.Processor;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Optional;
 import org.fulcrum.runtime.abi.XsaveLayout;
+import org.fulcrum.runtime.linux.sys.Processor;
+import org.fulcrum.runtime.linux.trace.Parasite;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.Vma;

@@ -1,29 +1,30 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.proc.Niceness;
-import org.fulcrum.runtime.linux.proc.Privileges;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.proc.Signals;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGXCPU;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_SIGPENDING;
 import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_AS;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_MEMLOCK;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_RSS;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_STACK;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_DATA;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_CPU;
 import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_CORE;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_CPU;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_DATA;
 import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_FSIZE;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_MEMLOCK;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_RSS;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_SIGPENDING;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_STACK;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGXCPU;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.proc.Niceness;
+import org.fulcrum.runtime.linux.proc.Privileges;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.ProcessorClock;
 
 /**

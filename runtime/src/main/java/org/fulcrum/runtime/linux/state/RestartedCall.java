@@ -1,9 +1,8 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAIT_BITSET;
 import static org.fulcrum.runtime.abi.FutexOps.FUTEX_COMMAND;
+import static org.fulcrum.runtime.abi.FutexOps.FUTEX_WAIT_BITSET;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.OptionalInt;
@@ -11,6 +10,8 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Opcodes;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 
 /**
  * Makes threads repeat their own call instead of restart_syscall(2). The kernel continues some calls with a relative

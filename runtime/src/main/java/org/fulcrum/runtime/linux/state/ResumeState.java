@@ -1,14 +1,14 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.trace.StoppedCalls;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.linux.trace.Vdso;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.trace.Injection;
+import org.fulcrum.runtime.linux.trace.StoppedCalls;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.linux.trace.Vdso;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,13 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.sys.KernelFiles;
+import static org.fulcrum.runtime.abi.Prctl.CAP_SYS_RESOURCE;
+import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
+
+import java.nio.file.Path;
+import org.fulcrum.runtime.linux.net.RuntimeSockets;
 import org.fulcrum.runtime.linux.proc.KernelText;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.net.RuntimeSockets;
-import static org.fulcrum.runtime.abi.Rlimit.RLIMIT_NOFILE;
-import static org.fulcrum.runtime.abi.Prctl.CAP_SYS_RESOURCE;
-import java.nio.file.Path;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /** Limits that the kernel sets for this runtime and its processes. Thread-safe. */
 public final class RuntimeLimits {

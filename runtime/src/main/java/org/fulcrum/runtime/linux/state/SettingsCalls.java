@@ -1,17 +1,13 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.memory.ProtectionKeys;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.Prctl.ARCH_REQ_XCOMP_PERM;
-import static org.fulcrum.runtime.abi.Prctl.ARCH_GET_XCOMP_PERM;
-import static org.fulcrum.runtime.abi.MapFlags.MCL_ONFAULT;
-import static org.fulcrum.runtime.abi.MapFlags.MCL_FUTURE;
 import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
+import static org.fulcrum.runtime.abi.MapFlags.MCL_FUTURE;
+import static org.fulcrum.runtime.abi.MapFlags.MCL_ONFAULT;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+import static org.fulcrum.runtime.abi.Prctl.ARCH_GET_XCOMP_PERM;
+import static org.fulcrum.runtime.abi.Prctl.ARCH_REQ_XCOMP_PERM;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -19,7 +15,12 @@ import java.util.BitSet;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.memory.ProtectionKeys;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessSettings;
 import org.fulcrum.runtime.platform.ProcessSettings.ProcessorTimer;
 import org.fulcrum.runtime.platform.Vma;

@@ -1,16 +1,16 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.Ptrace;
-import org.fulcrum.runtime.linux.sys.SignalInfo;
-import org.fulcrum.runtime.linux.proc.Signals;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.SignalInfo;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.Ptrace;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
 

@@ -1,7 +1,8 @@
 package org.fulcrum.runtime.linux.state;
 
-import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
+
 import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.Nr;
 

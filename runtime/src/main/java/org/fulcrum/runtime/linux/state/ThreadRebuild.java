@@ -1,16 +1,12 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.proc.Scheduling;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.linux.trace.TraceeEnded;
-import org.fulcrum.runtime.linux.proc.WaitStatus;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_NAME;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
 import static org.fulcrum.runtime.abi.SignalNumbers.SS_DISABLE;
 import static org.fulcrum.runtime.abi.SignalNumbers.SS_ONSTACK;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +14,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.Scheduling;
+import org.fulcrum.runtime.linux.proc.WaitStatus;
+import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.linux.trace.TraceeEnded;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
 
@@ -37,7 +38,6 @@ public final class ThreadRebuild {
      * commands. An unneeded registration only makes thread switches a little slower.
      */
     private static final List<Integer> BARRIERS = List.of(1 << 2, 1 << 4, 1 << 6, 1 << 8);
-
 
     private final TracedProcess process;
     private final ProcessImage image;

@@ -1,17 +1,18 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.Injection;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.PollEvents.POLLOUT;
 import static org.fulcrum.runtime.abi.FileControl.F_GETFL;
-import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+import static org.fulcrum.runtime.abi.PollEvents.POLLOUT;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.trace.Injection;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
 

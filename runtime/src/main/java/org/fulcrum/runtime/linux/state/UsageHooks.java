@@ -1,10 +1,5 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.HomeVdso;
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.pages.PageScan;
-import org.fulcrum.runtime.linux.trace.Parasite;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -16,6 +11,11 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Opcodes;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.abi.VdsoImage;
+import org.fulcrum.runtime.linux.pages.PageScan;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.trace.HomeVdso;
+import org.fulcrum.runtime.linux.trace.Parasite;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;

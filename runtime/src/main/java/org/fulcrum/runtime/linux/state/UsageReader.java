@@ -1,14 +1,8 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
-import org.fulcrum.runtime.linux.proc.KernelText;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.proc.ThreadTimes;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import static org.fulcrum.runtime.abi.Rlimit.RUSAGE_SELF;
 import static org.fulcrum.runtime.abi.Rlimit.RUSAGE_THREAD;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -19,7 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.KernelText;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.ThreadTimes;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ProcessorClock;

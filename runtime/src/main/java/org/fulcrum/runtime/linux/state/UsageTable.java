@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.CodeRegion;
-import org.fulcrum.runtime.linux.trace.Parasite;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -11,6 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.linux.trace.CodeRegion;
+import org.fulcrum.runtime.linux.trace.Parasite;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ResourceUsage;
 import org.fulcrum.runtime.platform.Vma;

@@ -1,8 +1,9 @@
 package org.fulcrum.runtime.linux.sys;
 
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME;
-import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC_RAW;
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC_RAW;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

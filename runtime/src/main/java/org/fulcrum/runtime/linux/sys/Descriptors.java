@@ -1,9 +1,10 @@
 package org.fulcrum.runtime.linux.sys;
 
-import static org.fulcrum.runtime.abi.SocketFlags.SCM_RIGHTS;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
 import static org.fulcrum.runtime.abi.FileControl.F_GETFL;
+import static org.fulcrum.runtime.abi.SocketFlags.SCM_RIGHTS;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
+
 import org.fulcrum.runtime.abi.Nr;
 
 /** Operations on descriptors of this runtime and of other processes (pidfd_getfd(2), unix(7)). Thread-safe. */

@@ -1,8 +1,9 @@
 package org.fulcrum.runtime.linux.sys;
 
 import static org.fulcrum.runtime.abi.OpenFlags.EFD_NONBLOCK;
-import static org.fulcrum.runtime.abi.PollEvents.EPOLLONESHOT;
 import static org.fulcrum.runtime.abi.PollEvents.EPOLLIN;
+import static org.fulcrum.runtime.abi.PollEvents.EPOLLONESHOT;
+
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 

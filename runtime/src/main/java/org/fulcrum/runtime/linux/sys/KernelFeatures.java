@@ -1,15 +1,7 @@
 package org.fulcrum.runtime.linux.sys;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
-import org.fulcrum.runtime.abi.Errno;
-import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.abi.SeccompFilter;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.slf4j.Logger;

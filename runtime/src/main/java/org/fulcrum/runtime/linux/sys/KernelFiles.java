@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux.sys;
 
 import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Nr;

@@ -1,8 +1,9 @@
 package org.fulcrum.runtime.linux.sys;
 
-import static org.fulcrum.runtime.abi.MapFlags.MADV_REMOVE;
 import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_REMOVE;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -177,7 +178,8 @@ public final class NativeMemory {
     }
 
     /** Returns a buffer that shows memory at an address outside the Java heap. */
-    @SuppressWarnings("restricted") public // the caller owns the memory, as for a system call
+    @SuppressWarnings("restricted")
+    public // the caller owns the memory, as for a system call
     static ByteBuffer bufferAt(long address, long length) {
         return MemorySegment.ofAddress(address).reinterpret(length).asByteBuffer();
     }

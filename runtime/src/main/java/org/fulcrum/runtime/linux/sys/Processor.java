@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux.sys;
 
 import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import com.sun.jna.Function;
 import com.sun.jna.Pointer;
 import java.util.SortedMap;

@@ -1,9 +1,10 @@
 package org.fulcrum.runtime.linux.sys;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SI_KERNEL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SI_QUEUE;
 import static org.fulcrum.runtime.abi.SignalNumbers.SI_TIMER;
 import static org.fulcrum.runtime.abi.SignalNumbers.SI_TKILL;
-import static org.fulcrum.runtime.abi.SignalNumbers.SI_QUEUE;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 

@@ -1,16 +1,17 @@
 package org.fulcrum.runtime.linux.trace;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.proc.Signals;
+import static org.fulcrum.runtime.abi.SignalNumbers.SA_RESTORER;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIG_IGN;
-import static org.fulcrum.runtime.abi.SignalNumbers.SA_RESTORER;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.platform.ProcessImage;
 
 /**
@@ -66,8 +67,7 @@ public final class BreakpointGuard {
         Injection.Payload payload = process.injection().new Payload();
         long now = payload.reserve(ProcessImage.SIGACTION_BYTES);
         payload.write();
-        process.callOrThrow(
-                process.leader(), "reading the action for SIGTRAP", Nr.RT_SIGACTION, SIGTRAP, 0, now, 8);
+        process.callOrThrow(process.leader(), "reading the action for SIGTRAP", Nr.RT_SIGACTION, SIGTRAP, 0, now, 8);
         long handler = ByteBuffer.wrap(process.memory().read(process.pid(), now, 8))
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .getLong();
@@ -97,8 +97,7 @@ public final class BreakpointGuard {
     /** Uses no payload, because the payload may contain the results of a batch. */
     private void ignoreSignal() {
         long at = scratch + ParasiteLayout.SAVED_TRAP_ACTION;
-        process.callOrThrow(
-                process.courier(), "reading the action for SIGTRAP", Nr.RT_SIGACTION, SIGTRAP, 0, at, 8);
+        process.callOrThrow(process.courier(), "reading the action for SIGTRAP", Nr.RT_SIGACTION, SIGTRAP, 0, at, 8);
         byte[] handler = ByteBuffer.allocate(Long.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(SIG_IGN)

@@ -1,12 +1,13 @@
 package org.fulcrum.runtime.linux.trace;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.platform.Vma;
 
 /**

@@ -1,14 +1,15 @@
 package org.fulcrum.runtime.linux.trace;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.ProcessMemoryFile;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.proc.WaitStatus;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.Arrays;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.Vma;
 import org.slf4j.Logger;

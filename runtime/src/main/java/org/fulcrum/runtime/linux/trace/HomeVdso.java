@@ -1,10 +1,8 @@
 package org.fulcrum.runtime.linux.trace;
 
-import org.fulcrum.runtime.linux.sys.KernelFeatures;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_ANONYMOUS;
 import static org.fulcrum.runtime.abi.MapFlags.MREMAP_MAYMOVE_FIXED;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -13,6 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.VdsoImage;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.RemoteMemory;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.Vma;

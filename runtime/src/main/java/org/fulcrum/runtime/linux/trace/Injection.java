@@ -1,12 +1,8 @@
 package org.fulcrum.runtime.linux.trace;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.proc.RemoteMemory;
-import org.fulcrum.runtime.linux.sys.SignalInfo;
-import org.fulcrum.runtime.linux.proc.WaitStatus;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
 import static org.fulcrum.runtime.abi.SignalNumbers.SI_KERNEL;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -15,6 +11,11 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.proc.RemoteMemory;
+import org.fulcrum.runtime.linux.proc.WaitStatus;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.sys.SignalInfo;
 
 /**
  * Makes stopped threads of one process execute system calls. A single call runs between two ptrace stops, at its entry

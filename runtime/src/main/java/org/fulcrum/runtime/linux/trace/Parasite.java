@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.trace;
 
-import org.fulcrum.runtime.linux.sys.ActiveTimeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -12,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.sys.ActiveTimeouts;
 import org.fulcrum.runtime.platform.Vma;
 
 /**

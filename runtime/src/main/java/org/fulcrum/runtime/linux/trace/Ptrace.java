@@ -1,14 +1,14 @@
 package org.fulcrum.runtime.linux.trace;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.sys.Processor;
-import org.fulcrum.runtime.linux.sys.SignalInfo;
-import org.fulcrum.runtime.linux.proc.WaitStatus;
 import static org.fulcrum.runtime.linux.sys.Kernel.check;
 
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.proc.WaitStatus;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Processor;
+import org.fulcrum.runtime.linux.sys.SignalInfo;
 
 /**
  * Makes ptrace(2) requests for threads that the calling thread traces. Each tracer thread needs its own instance,

@@ -1,20 +1,10 @@
 package org.fulcrum.runtime.linux.trace;
 
-import org.fulcrum.runtime.linux.proc.RemainingTimeout;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
-import org.fulcrum.runtime.linux.trace.Injection.Step;
-import org.fulcrum.runtime.platform.ProcessImage;
-import org.fulcrum.runtime.platform.ThreadImage;
-import org.fulcrum.runtime.platform.Vma;
+import org.fulcrum.runtime.linux.proc.RemainingTimeout;
 
 /** Knows how the kernel ends a system call when a tracer stops its thread. Thread-safe. */
 public final class StoppedCalls {

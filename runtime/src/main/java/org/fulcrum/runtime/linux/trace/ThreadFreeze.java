@@ -1,12 +1,13 @@
 package org.fulcrum.runtime.linux.trace;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.proc.WaitStatus;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
+
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.WaitStatus;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelException;
 
 /** Attaches to the threads of a process and stops them. Confined to the tracer thread. */
 final class ThreadFreeze {

@@ -1,14 +1,11 @@
 package org.fulcrum.runtime.linux.trace;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.proc.RemoteMemory;
-import org.fulcrum.runtime.linux.net.RuntimeSockets;
+import static org.fulcrum.runtime.abi.FileControl.F_DUPFD_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_CMSG_CLOEXEC;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_SEQPACKET_CLOEXEC;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM_CLOEXEC;
-import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
-import static org.fulcrum.runtime.abi.FileControl.F_DUPFD_CLOEXEC;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -16,6 +13,10 @@ import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.linux.net.RuntimeSockets;
+import org.fulcrum.runtime.linux.proc.RemoteMemory;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
 
 /**
  * Gives descriptors to a stopped process and copies some from it. Uses socket pairs that the process itself creates.

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux.trace;
 
 import org.fulcrum.runtime.linux.proc.WaitStatus;
+
 /** Thrown when a traced thread has ended or was killed during an operation on it. */
 public final class TraceeEnded extends RuntimeException {
     private static final long serialVersionUID = 1L;

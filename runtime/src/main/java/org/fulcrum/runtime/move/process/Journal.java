@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.move.process;
 
-import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
@@ -23,9 +22,10 @@ import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.Takeover;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
-import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.Wire;

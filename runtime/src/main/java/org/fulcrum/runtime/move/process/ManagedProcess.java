@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.move.process;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,13 +14,13 @@ import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.deputy.SettingsWatch;
+import org.fulcrum.runtime.linux.files.ReadLeases;
 import org.fulcrum.runtime.linux.proc.Privileges;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.files.ReadLeases;
-import org.fulcrum.runtime.linux.state.ResourceLimits;
-import org.fulcrum.runtime.linux.deputy.SettingsWatch;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.proc.ThreadSignals;
+import org.fulcrum.runtime.linux.state.ResourceLimits;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.Vma;
@@ -69,7 +70,8 @@ public final class ManagedProcess {
      * @param image state of the process at the last capture
      * @param location location of the body, as recorded in the journal
      */
-    public record Away(Deputy deputy, DeputyLoop loop, HostLink link, ProcessImage image, Journal.AwayLocation location) {
+    public record Away(
+            Deputy deputy, DeputyLoop loop, HostLink link, ProcessImage image, Journal.AwayLocation location) {
         /** Stops the relay of signals to the body. Must precede the capture of the body. */
         public void pauseSignals() throws MoveFailed {
             if (!loop.pauseSignals()) {

@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.move.process;
 
-import org.fulcrum.runtime.move.rules.Finding;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
@@ -21,6 +21,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.mailbox.Mailboxes;
+import org.fulcrum.runtime.move.rules.Finding;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,7 +139,8 @@ public final class ManagedProcesses implements AutoCloseable {
      *
      * @param callerUid user id of the caller: root or the owner
      */
-    public synchronized ProcessTerms changeTerms(int pid, int callerUid, ProcessTerms.Change change) throws OperatorException {
+    public synchronized ProcessTerms changeTerms(int pid, int callerUid, ProcessTerms.Change change)
+            throws OperatorException {
         ManagedProcess process = get(pid);
         Optional<String> onlyRoot = change.rootOnlyReason(process.terms());
         if (callerUid != 0 && onlyRoot.isPresent()) {

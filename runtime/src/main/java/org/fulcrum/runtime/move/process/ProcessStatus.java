@@ -1,28 +1,10 @@
 package org.fulcrum.runtime.move.process;
 
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCost;
-import org.fulcrum.runtime.api.MoveOrder;
-import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.guest.pending.CallTotals;
-import org.fulcrum.runtime.mailbox.MailLane;
-import org.fulcrum.runtime.mailbox.MailboxLocation;
-import org.fulcrum.runtime.mailbox.MailboxQuery;
-import org.fulcrum.runtime.platform.FileIdentity;
-import org.fulcrum.runtime.platform.SiteUser;
 
 /**
  * The state of a managed process whose home is this node.

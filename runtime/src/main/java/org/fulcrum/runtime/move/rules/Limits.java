@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.move.rules;
 
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,7 +35,6 @@ public final class Limits {
 
     /** Descriptors of the runtime for one program, besides one per thread. */
     private static final int DESCRIPTORS_PER_PROGRAM = 32;
-
 
     private Limits() {}
 

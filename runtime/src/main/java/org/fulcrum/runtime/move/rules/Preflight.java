@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.linux.files.ReadLeases;
 import org.fulcrum.runtime.linux.proc.DescriptorTable;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.files.ReadLeases;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.Vma;
 

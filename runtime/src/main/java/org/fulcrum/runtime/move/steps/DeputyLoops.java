@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.move.steps;
 
-import org.fulcrum.runtime.move.process.HostLink;
-import org.fulcrum.runtime.move.process.ManagedProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,8 +8,10 @@ import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.home.FileServices;
 import org.fulcrum.runtime.home.ResultStore;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
-import org.fulcrum.runtime.linux.state.ResourceLimits;
 import org.fulcrum.runtime.linux.proc.SignalDescriptors;
+import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.move.process.HostLink;
+import org.fulcrum.runtime.move.process.ManagedProcess;
 
 /** Creates the deputy loops. Each loop is a thread that receives the forwarded calls for one deputy. */
 final class DeputyLoops {

@@ -1,16 +1,5 @@
 package org.fulcrum.runtime.move.steps;
 
-import org.fulcrum.runtime.move.rules.Admission;
-import org.fulcrum.runtime.move.rules.EngineSettings;
-import org.fulcrum.runtime.move.rules.Finding;
-import org.fulcrum.runtime.move.rules.Limits;
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.process.ManagedProcesses;
-import org.fulcrum.runtime.move.rules.PauseEstimate;
-import org.fulcrum.runtime.move.rules.Peers;
-import org.fulcrum.runtime.move.rules.Preflight;
-import org.fulcrum.runtime.move.rules.Reservation;
-import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +11,17 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.fulcrum.runtime.move.rules.Admission;
+import org.fulcrum.runtime.move.rules.EngineSettings;
+import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.move.rules.Limits;
+import org.fulcrum.runtime.move.rules.PauseEstimate;
+import org.fulcrum.runtime.move.rules.Peers;
+import org.fulcrum.runtime.move.rules.Preflight;
+import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 import org.fulcrum.runtime.platform.KernelFeature;
 
 /** Checks whether a process can move, estimates the pause, and reserves a place on the target node. Thread-safe. */
@@ -86,7 +86,8 @@ public final class Examination {
     /**
      * Examines a process whose move has begun. The process already counts as moving, but still runs on its old node.
      */
-    public Result examineMove(ManagedProcess process, String node, long moveId, MoveOrder order) throws OperatorException {
+    public Result examineMove(ManagedProcess process, String node, long moveId, MoveOrder order)
+            throws OperatorException {
         Preflight.Findings findings = findings(process, process.away() == null);
         List<Reason> reasons = new ArrayList<>(findings.reasons());
         if (process.away() == null) {

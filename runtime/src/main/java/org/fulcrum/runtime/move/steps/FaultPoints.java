@@ -1,7 +1,8 @@
 package org.fulcrum.runtime.move.steps;
 
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.move.steps;
 
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.rules.Peers;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,6 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.files.FileWatches;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.platform.Vma;

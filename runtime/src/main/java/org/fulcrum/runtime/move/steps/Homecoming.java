@@ -1,10 +1,5 @@
 package org.fulcrum.runtime.move.steps;
 
-import org.fulcrum.runtime.move.rules.EngineSettings;
-import org.fulcrum.runtime.move.process.HostLink;
-import org.fulcrum.runtime.move.process.Journal;
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.process.MoveFailed;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,11 +12,16 @@ import org.fulcrum.runtime.guest.MemoryPromises;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
-import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.trace.TraceeEnded;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.mailbox.Mailboxes;
+import org.fulcrum.runtime.move.process.HostLink;
+import org.fulcrum.runtime.move.process.Journal;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.move.rules.EngineSettings;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.wire.Frames;

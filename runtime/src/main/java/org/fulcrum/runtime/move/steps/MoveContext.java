@@ -1,9 +1,9 @@
 package org.fulcrum.runtime.move.steps;
 
-import org.fulcrum.runtime.move.process.Journal;
 import org.fulcrum.runtime.guest.MemoryPromises;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.mailbox.Mailboxes;
+import org.fulcrum.runtime.move.process.Journal;
 import org.fulcrum.runtime.wire.StreamServer;
 
 /**

@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.move.steps;
 
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.linux.trace.TraceeEnded;
 import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.MoveFailed;
 
 /** Ends moves and determines their results. */
 public final class MoveEnd {

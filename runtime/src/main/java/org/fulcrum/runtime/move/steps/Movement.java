@@ -1,22 +1,22 @@
 package org.fulcrum.runtime.move.steps;
 
-import org.fulcrum.runtime.move.process.HostLink;
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.process.MoveFailed;
-import org.fulcrum.runtime.move.rules.Reservation;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.linux.sys.Clocks;
-import org.fulcrum.runtime.linux.files.FileWatches;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.files.FileWatches;
 import org.fulcrum.runtime.linux.proc.Niceness;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Scheduling;
+import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.move.process.HostLink;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.Frames;
@@ -38,7 +38,8 @@ public final class Movement {
     private final String home;
     private final MoveContext context;
 
-    public Movement(ManagedProcess process, MoveProgress progress, HostLink.Events events, String home, MoveContext context) {
+    public Movement(
+            ManagedProcess process, MoveProgress progress, HostLink.Events events, String home, MoveContext context) {
         this.process = process;
         this.progress = progress;
         this.events = events;

@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.move.steps;
 
-import org.fulcrum.runtime.move.process.HostLink;
-import org.fulcrum.runtime.move.process.Journal;
-import org.fulcrum.runtime.move.process.MoveFailed;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,6 +8,9 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.move.process.HostLink;
+import org.fulcrum.runtime.move.process.Journal;
+import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.Vma;

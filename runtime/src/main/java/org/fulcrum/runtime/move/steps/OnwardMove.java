@@ -1,9 +1,5 @@
 package org.fulcrum.runtime.move.steps;
 
-import org.fulcrum.runtime.move.process.HostLink;
-import org.fulcrum.runtime.move.process.Journal;
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.process.MoveFailed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +10,10 @@ import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.proc.DescriptorTable;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.move.process.HostLink;
+import org.fulcrum.runtime.move.process.Journal;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;

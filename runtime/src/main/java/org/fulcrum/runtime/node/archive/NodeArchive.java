@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.archive;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.report.UserNames;
 import org.fulcrum.runtime.platform.OutageTimeouts;

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.archive;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +21,7 @@ import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.security.Action;
 
 /** Describes what happens on this node as events. Not thread-safe. */

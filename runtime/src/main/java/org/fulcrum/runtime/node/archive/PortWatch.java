@@ -7,8 +7,8 @@ import java.net.Socket;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.group.PortProbe;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 
 /**

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.config;
 
-import org.fulcrum.runtime.linux.body.KernelProbe;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -10,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.fulcrum.runtime.linux.sys.KernelFeatures;
+import org.fulcrum.runtime.linux.body.KernelProbe;
 import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
 import org.fulcrum.runtime.node.socket.LocalClient;

@@ -1,14 +1,14 @@
 package org.fulcrum.runtime.node.doctor;
 
-import org.fulcrum.runtime.cluster.request.Checkups;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
-import org.fulcrum.runtime.cluster.message.Checkup;
 import org.fulcrum.runtime.cluster.group.PortProbe;
+import org.fulcrum.runtime.cluster.message.Checkup;
 import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.cluster.message.Seed;
+import org.fulcrum.runtime.cluster.request.Checkups;
 import org.fulcrum.runtime.node.config.Diagnosis;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
 import org.fulcrum.runtime.node.config.NodeConfig;

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.operator;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +9,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.job.JobConnections;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.security.PeerWatches;
 
 /** Cuts this node's connections with nodes that are forbidden, and knows which programs that ends. Thread-safe. */

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.operator;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +17,8 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.cluster.request.PeerRequestHandler;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
+import org.fulcrum.runtime.cluster.request.PeerRequestHandler;
 import org.fulcrum.runtime.core.balance.BestNode;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
@@ -30,6 +29,7 @@ import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.platform.FileIdentity;

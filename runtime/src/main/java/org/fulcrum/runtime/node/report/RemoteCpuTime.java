@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.report;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +8,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
-import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 
 /**
  * Adds up the processor time that this node's processes have used on hosts that they have left. A host reports only the

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.report;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +16,7 @@ import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.membership.SelfReport;
 import org.fulcrum.runtime.platform.NodeProbe;
 import org.fulcrum.runtime.platform.NodeReading;

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.requests;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -20,7 +19,7 @@ import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.access.Operation;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
@@ -90,8 +89,7 @@ final class SelfService {
      * Returns the process that sent the request. A new child of a managed process may not be a managed process yet. In
      * this case, the request makes the child a managed process.
      */
-    private ProcessStatus asker(RequestFields fields, PeerCredentials caller, Caller user)
-            throws OperatorException {
+    private ProcessStatus asker(RequestFields fields, PeerCredentials caller, Caller user) throws OperatorException {
         int pid = switch (fields.optionalText("asker").orElse("self")) {
             case "self" -> caller.pid();
             case "parent" -> ProcFs.parent(caller.pid()).orElseThrow(() -> parentUnknown(caller.pid()));

@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.cluster.codec;
 
-import org.fulcrum.runtime.cluster.message.GuestReport;
-import org.fulcrum.runtime.cluster.message.HomeReport;
-import org.fulcrum.runtime.cluster.message.NodeReport;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.abi.CpuFeatures;
@@ -10,6 +7,9 @@ import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.cluster.message.GuestReport;
+import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.platform.NodeReading;
 
 /** Builders of reports, for tests that need only a few of the fields. */

@@ -1,13 +1,5 @@
 package org.fulcrum.runtime.cluster.codec;
 
-import org.fulcrum.runtime.cluster.message.ArchiveRequests;
-import org.fulcrum.runtime.cluster.message.Checkup;
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.GuestReport;
-import org.fulcrum.runtime.cluster.message.HomeReport;
-import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.cluster.message.ProcessCommand;
-import org.fulcrum.runtime.cluster.message.ProtocolOffer;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -32,6 +24,14 @@ import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.cluster.message.ArchiveRequests;
+import org.fulcrum.runtime.cluster.message.Checkup;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.GuestReport;
+import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.message.ProcessCommand;
+import org.fulcrum.runtime.cluster.message.ProtocolOffer;
 import org.fulcrum.runtime.job.JobOwner;
 import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;

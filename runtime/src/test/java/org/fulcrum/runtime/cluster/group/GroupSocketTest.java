@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.cluster.group;
 
-import org.fulcrum.runtime.cluster.message.Seed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +11,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
 import org.jgroups.BytesMessage;

@@ -1,11 +1,5 @@
 package org.fulcrum.runtime.cluster.request;
 
-import org.fulcrum.runtime.cluster.message.ArchiveRequests;
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.group.MemberDirectory;
-import org.fulcrum.runtime.cluster.message.ProtocolOffer;
-import org.fulcrum.runtime.cluster.message.Request;
-import org.fulcrum.runtime.cluster.codec.Samples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,7 +12,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.cluster.codec.Samples;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.message.ArchiveRequests;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.ControlMessage.ReserveAnswer;
+import org.fulcrum.runtime.cluster.message.ProtocolOffer;
+import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.security.Caller;

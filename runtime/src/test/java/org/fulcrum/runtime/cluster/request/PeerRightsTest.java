@@ -1,9 +1,5 @@
 package org.fulcrum.runtime.cluster.request;
 
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.group.MemberDirectory;
-import org.fulcrum.runtime.cluster.codec.Reports;
-import org.fulcrum.runtime.cluster.codec.Samples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -12,6 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.codec.Reports;
+import org.fulcrum.runtime.cluster.codec.Samples;
+import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.node.ScriptedEngine;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;

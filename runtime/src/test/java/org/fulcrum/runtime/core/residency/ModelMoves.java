@@ -5,8 +5,8 @@ import org.fulcrum.runtime.core.residency.World.Original;
 
 /**
  * The moves and the recovery of the home node in the model. They have the same steps in the same order as
- * {@code move/steps/Departure} and {@code move/steps/OnwardMove}, which run on the threads of the moves. Here, each call performs
- * one step.
+ * {@code move/steps/Departure} and {@code move/steps/OnwardMove}, which run on the threads of the moves. Here, each
+ * call performs one step.
  */
 final class ModelMoves {
     private final World world;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.fulcrum.runtime.abi.Errno;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.proc.ProgramMemory;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.junit.jupiter.api.Test;
 
 /** Writes the results of a poll into an array of struct pollfd in this process. */

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.linux.body;
 
-import org.fulcrum.runtime.linux.sys.KernelFeatures;
-import org.fulcrum.runtime.linux.sys.NativePrograms;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +9,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
+import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.proc.Signals;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -17,6 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.deputy.HomeProcessTest.InMemoryCrashRecord;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

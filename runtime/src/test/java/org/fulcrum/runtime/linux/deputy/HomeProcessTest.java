@@ -1,13 +1,8 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.proc.Signals;
-import org.fulcrum.runtime.linux.proc.SleepTimes;
-import org.fulcrum.runtime.linux.net.StreamSocket;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCONT;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -34,6 +29,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.proc.SleepTimes;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.node.Await;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.testing.TestRun;

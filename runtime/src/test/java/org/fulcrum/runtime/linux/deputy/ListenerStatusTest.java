@@ -1,9 +1,9 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.proc.Signals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import org.fulcrum.runtime.linux.proc.Signals;
 import org.junit.jupiter.api.Test;
 
 class ListenerStatusTest {

@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
 import java.util.Map;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.sys.Descriptors;
 
 /**
  * Lets this process take the place of a deputy in tests. The process has descriptors to borrow, and one mirror, which

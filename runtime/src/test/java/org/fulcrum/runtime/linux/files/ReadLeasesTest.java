@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.files;
 
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.node.Await;
 import org.fulcrum.runtime.platform.Vma;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,11 +1,11 @@
 package org.fulcrum.runtime.linux.files;
 
-import org.fulcrum.runtime.linux.sys.HostUsers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.fulcrum.runtime.linux.sys.HostUsers;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.junit.jupiter.api.Tag;

@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.linux.memory;
 
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;

@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.linux.proc;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGPIPE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.proc.DescriptorTable.Kind;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.junit.jupiter.api.Test;
 
 /** Finds the special descriptors of a real process. */

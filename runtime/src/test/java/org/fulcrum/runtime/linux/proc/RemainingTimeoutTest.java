@@ -1,9 +1,9 @@
 package org.fulcrum.runtime.linux.proc;
 
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.junit.jupiter.api.Test;
 
 /** Shortens the timeouts of interrupted calls in the memory of this process. */

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limits that a body gets, and the limit on processor time at home. */

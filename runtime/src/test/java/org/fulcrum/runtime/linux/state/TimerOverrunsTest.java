@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.Ptrace;
-import org.fulcrum.runtime.linux.sys.SignalInfo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import org.fulcrum.runtime.linux.sys.SignalInfo;
+import org.fulcrum.runtime.linux.trace.Ptrace;
 import org.junit.jupiter.api.Test;
 
 /** Merges the signals of a timer. A queue contains at most one of them, which counts the timer's expirations. */

@@ -1,14 +1,14 @@
 package org.fulcrum.runtime.linux.state;
 
-import org.fulcrum.runtime.linux.trace.HomeVdso;
-import org.fulcrum.runtime.linux.trace.Ptrace;
-import org.fulcrum.runtime.linux.proc.SleepTimes;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.linux.trace.Tracer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
+import org.fulcrum.runtime.linux.proc.SleepTimes;
+import org.fulcrum.runtime.linux.trace.HomeVdso;
+import org.fulcrum.runtime.linux.trace.Ptrace;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.linux.trace.Tracer;
 import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;

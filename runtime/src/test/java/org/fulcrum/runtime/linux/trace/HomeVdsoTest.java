@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.linux.trace;
 
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +12,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.VdsoImage;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.Vma;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.move.steps;
 
-import org.fulcrum.runtime.move.process.HostLink;
-import org.fulcrum.runtime.move.process.Journal;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +11,8 @@ import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.core.residency.Takeover;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.move.process.HostLink;
+import org.fulcrum.runtime.move.process.Journal;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.report;
 
-import org.fulcrum.runtime.move.process.ProcessStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
@@ -10,11 +9,11 @@ import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.core.gossip.MemberTable;
-import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.junit.jupiter.api.Test;
 
 /** Adds up the processor time that a process has used on several hosts. */

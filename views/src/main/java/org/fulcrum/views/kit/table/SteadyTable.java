@@ -1,7 +1,5 @@
 package org.fulcrum.views.kit.table;
 
-import org.fulcrum.views.kit.data.HomePalette;
-import org.fulcrum.views.kit.data.RowMark;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +23,8 @@ import javafx.scene.control.TableView;
 import javafx.scene.control.skin.VirtualFlow;
 import javafx.scene.input.MouseButton;
 import javafx.scene.input.MouseEvent;
+import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.kit.data.RowMark;
 import org.jspecify.annotations.Nullable;
 
 /**

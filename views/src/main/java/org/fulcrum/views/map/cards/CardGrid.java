@@ -1,11 +1,11 @@
 package org.fulcrum.views.map.cards;
 
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.model.Zoom;
 import java.util.List;
 import java.util.stream.IntStream;
 import javafx.geometry.Bounds;
 import org.fulcrum.views.kit.table.ListSync;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.Zoom;
 
 /**
  * The nodes of one lane as cards. In a small cluster all cards exist, and each row is as high as its cards need. In a

@@ -1,6 +1,5 @@
 package org.fulcrum.views.map.cards;
 
-import org.fulcrum.views.map.model.MapModel;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,6 +11,7 @@ import javafx.scene.Node;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.map.model.MapModel;
 
 /**
  * The cards and chips that the map needs now. A control lives as long as it stays on the map, so it keeps its keyboard

@@ -1,6 +1,5 @@
 package org.fulcrum.views.map.cards;
 
-import org.fulcrum.views.map.model.LaneText;
 import javafx.css.PseudoClass;
 import javafx.geometry.Pos;
 import javafx.geometry.VPos;
@@ -15,6 +14,7 @@ import org.fulcrum.views.kit.AgeLabel;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.LoadBar;
 import org.fulcrum.views.kit.SiteBadge;
+import org.fulcrum.views.map.model.LaneText;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

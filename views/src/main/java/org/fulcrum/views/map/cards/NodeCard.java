@@ -1,8 +1,5 @@
 package org.fulcrum.views.map.cards;
 
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.model.NodeText;
-import org.fulcrum.views.map.model.Preflight;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,14 +27,17 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.AgeLabel;
 import org.fulcrum.views.kit.AvailabilityBadge;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.LoadBar;
+import org.fulcrum.views.kit.PressureLabel;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
 import org.fulcrum.views.kit.data.HomePalette;
-import org.fulcrum.views.kit.table.ListSync;
-import org.fulcrum.views.kit.LoadBar;
-import org.fulcrum.views.kit.PressureLabel;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.data.SwitchOff;
+import org.fulcrum.views.kit.table.ListSync;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.NodeText;
+import org.fulcrum.views.map.model.Preflight;
 import org.jspecify.annotations.Nullable;
 
 /**

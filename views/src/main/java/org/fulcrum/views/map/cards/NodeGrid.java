@@ -1,6 +1,5 @@
 package org.fulcrum.views.map.cards;
 
-import org.fulcrum.views.map.model.MapModel;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import javafx.geometry.BoundingBox;
 import javafx.geometry.Bounds;
 import javafx.geometry.Point2D;
 import javafx.scene.layout.Pane;
+import org.fulcrum.views.map.model.MapModel;
 
 /**
  * The nodes of one lane in rows of equal cells. The grid has the height of all rows, but draws only the visible rows.

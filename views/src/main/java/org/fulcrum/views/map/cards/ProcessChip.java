@@ -1,6 +1,5 @@
 package org.fulcrum.views.map.cards;
 
-import org.fulcrum.views.map.model.ProcessText;
 import java.util.List;
 import java.util.Optional;
 import javafx.css.PseudoClass;
@@ -20,11 +19,12 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.views.kit.Controls;
-import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.HomeBadge;
-import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.MoveProgress;
 import org.fulcrum.views.kit.ResidencyIcon;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.map.model.ProcessText;
 import org.jspecify.annotations.Nullable;
 
 /**

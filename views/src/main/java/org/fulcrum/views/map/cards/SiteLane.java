@@ -1,7 +1,5 @@
 package org.fulcrum.views.map.cards;
 
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.model.Zoom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +9,8 @@ import javafx.scene.control.Label;
 import javafx.scene.layout.VBox;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.table.ListSync;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.Zoom;
 
 /** Lane of one site on the map: a header, and the site's nodes. If there is only one site, there is no header. */
 public final class SiteLane extends VBox {

@@ -1,8 +1,5 @@
 package org.fulcrum.views.map.cards;
 
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.model.NodeText;
-import org.fulcrum.views.map.model.Zoom;
 import java.util.List;
 import java.util.Optional;
 import javafx.geometry.Point2D;
@@ -14,6 +11,9 @@ import javafx.scene.input.MouseButton;
 import javafx.scene.input.MouseEvent;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.NodeText;
+import org.fulcrum.views.map.model.Zoom;
 
 /**
  * The nodes of one lane as tiles on a canvas. The canvas covers the visible rows and a margin, so most steps of

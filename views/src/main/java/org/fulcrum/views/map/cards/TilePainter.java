@@ -1,9 +1,5 @@
 package org.fulcrum.views.map.cards;
 
-import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.model.NodeText;
-import org.fulcrum.views.map.model.Preflight;
-import org.fulcrum.views.map.model.Trouble;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -20,9 +16,13 @@ import javafx.scene.text.Font;
 import javafx.scene.text.FontWeight;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.views.kit.LoadBar;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
-import org.fulcrum.views.kit.LoadBar;
+import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.NodeText;
+import org.fulcrum.views.map.model.Preflight;
+import org.fulcrum.views.map.model.Trouble;
 
 /** Draws tiles on a canvas, with the colours of the stylesheet. */
 final class TilePainter {

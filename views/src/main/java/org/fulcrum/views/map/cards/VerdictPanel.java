@@ -1,7 +1,5 @@
 package org.fulcrum.views.map.cards;
 
-import org.fulcrum.views.map.model.Preflight;
-import org.fulcrum.views.map.model.PreflightText;
 import java.util.List;
 import javafx.css.PseudoClass;
 import javafx.scene.Node;
@@ -11,6 +9,8 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.map.model.Preflight;
+import org.fulcrum.views.map.model.PreflightText;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 

@@ -6,8 +6,8 @@ import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
-import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.MoveProgress;
+import org.fulcrum.views.kit.data.Formats;
 
 /** Texts about a process, for its chip, its tooltip and screen readers. */
 public final class ProcessText {

@@ -3,8 +3,8 @@ package org.fulcrum.views.map.model;
 import java.util.Optional;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
-import org.fulcrum.views.kit.data.Freshness;
 import org.fulcrum.views.kit.LoadBar;
+import org.fulcrum.views.kit.data.Freshness;
 
 /** The kinds of trouble of a node, the worst first. Tiles are sorted in this order. */
 public enum Trouble {

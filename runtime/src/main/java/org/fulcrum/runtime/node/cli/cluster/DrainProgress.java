@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.node.cli.cluster;
 
-import org.fulcrum.runtime.node.cli.text.Tables;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.node.cli.text.Tables;
 
 /** Notices that a drain makes no progress, so that a command does not wait for it without end. */
 final class DrainProgress {

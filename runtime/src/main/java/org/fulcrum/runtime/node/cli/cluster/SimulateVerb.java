@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.node.cli.cluster;
 
-import org.fulcrum.runtime.node.cli.text.Amount;
-import org.fulcrum.runtime.node.cli.text.ExitStatus;
-import org.fulcrum.runtime.node.cli.text.Table;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -24,6 +21,9 @@ import java.util.function.LongSupplier;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.PolicyText;
+import org.fulcrum.runtime.node.cli.text.Amount;
+import org.fulcrum.runtime.node.cli.text.ExitStatus;
+import org.fulcrum.runtime.node.cli.text.Table;
 import org.fulcrum.runtime.platform.TextFile;
 import org.fulcrum.runtime.sim.Experiment;
 import org.fulcrum.runtime.sim.Outcome;

@@ -1,6 +1,4 @@
-/**
- * Verbs that show and control nodes, sites and the policy.
- */
+/** Verbs that show and control nodes, sites and the policy. */
 @NullMarked
 package org.fulcrum.runtime.node.cli.cluster;
 

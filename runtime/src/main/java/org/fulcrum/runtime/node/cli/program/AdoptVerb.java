@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.node.cli.program;
 
+import com.google.gson.JsonObject;
+import java.io.IOException;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
-import com.google.gson.JsonObject;
-import java.io.IOException;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

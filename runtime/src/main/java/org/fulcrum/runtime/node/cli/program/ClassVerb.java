@@ -1,11 +1,11 @@
 package org.fulcrum.runtime.node.cli.program;
 
-import org.fulcrum.runtime.node.cli.text.ExitStatus;
-import org.fulcrum.runtime.node.cli.text.Tables;
-import org.fulcrum.runtime.node.cli.text.Verb;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
+import org.fulcrum.runtime.node.cli.text.ExitStatus;
+import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.cli.program;
 
-import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.fulcrum.runtime.linux.sys.NativePrograms;
+import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

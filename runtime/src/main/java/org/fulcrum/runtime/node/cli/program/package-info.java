@@ -1,6 +1,4 @@
-/**
- * Verbs that start, list and move programs.
- */
+/** Verbs that start, list and move programs. */
 @NullMarked
 package org.fulcrum.runtime.node.cli.program;
 

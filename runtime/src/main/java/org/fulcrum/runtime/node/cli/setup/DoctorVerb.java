@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.node.cli.setup;
 
-import org.fulcrum.runtime.node.cli.text.ExitStatus;
-import org.fulcrum.runtime.node.cli.text.SeedConverter;
-import org.fulcrum.runtime.node.cli.text.Verb;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.PrintWriter;
@@ -15,6 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.cluster.message.Seed;
+import org.fulcrum.runtime.node.cli.text.ExitStatus;
+import org.fulcrum.runtime.node.cli.text.SeedConverter;
+import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.config.Diagnosis;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
 import org.fulcrum.runtime.node.doctor.Doctor;

@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.node.cli.setup;
 
-import org.fulcrum.runtime.node.cli.text.ExitStatus;
-import org.fulcrum.runtime.node.cli.text.SeedConverter;
-import org.fulcrum.runtime.node.cli.text.Tables;
 import com.google.gson.JsonArray;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,6 +9,9 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.fulcrum.runtime.cluster.message.Seed;
+import org.fulcrum.runtime.node.cli.text.ExitStatus;
+import org.fulcrum.runtime.node.cli.text.SeedConverter;
+import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.config.ConfigException;
 import org.fulcrum.runtime.node.join.JoinPlan;
 import org.fulcrum.runtime.node.join.SystemService;

@@ -1,9 +1,9 @@
 package org.fulcrum.runtime.node.cli.setup;
 
-import org.fulcrum.runtime.node.cli.text.Verb;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.node.cli.setup;
 
-import org.fulcrum.runtime.node.cli.text.ExitStatus;
-import org.fulcrum.runtime.node.cli.text.Tables;
-import org.fulcrum.runtime.node.cli.text.Verb;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -10,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.fulcrum.runtime.node.cli.text.ExitStatus;
+import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.fulcrum.runtime.node.socket.NoNodeException;
 import org.fulcrum.runtime.platform.DefaultPaths;

@@ -1,9 +1,5 @@
 package org.fulcrum.runtime.node.cli.setup;
 
-import org.fulcrum.runtime.node.cli.text.ExitStatus;
-import org.fulcrum.runtime.node.cli.text.Table;
-import org.fulcrum.runtime.node.cli.text.Tables;
-import org.fulcrum.runtime.node.cli.text.Verb;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -12,6 +8,10 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.node.cli.text.ExitStatus;
+import org.fulcrum.runtime.node.cli.text.Table;
+import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

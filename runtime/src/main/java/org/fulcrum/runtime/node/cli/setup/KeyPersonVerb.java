@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.node.cli.setup;
 
-import org.fulcrum.runtime.node.cli.text.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;

@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.node.cli.setup;
 
-import org.fulcrum.runtime.node.cli.text.Tables;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.security.ClusterKey;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,13 +1,13 @@
 package org.fulcrum.runtime.node.cli.setup;
 
-import org.fulcrum.runtime.node.cli.text.Table;
-import org.fulcrum.runtime.node.cli.text.Tables;
-import org.fulcrum.runtime.node.cli.text.Verb;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.node.cli.text.Table;
+import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 

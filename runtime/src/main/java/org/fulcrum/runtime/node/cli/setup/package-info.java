@@ -1,6 +1,4 @@
-/**
- * Verbs that set up, check and run a node, and verbs for keys.
- */
+/** Verbs that set up, check and run a node, and verbs for keys. */
 @NullMarked
 package org.fulcrum.runtime.node.cli.setup;
 

@@ -87,12 +87,14 @@ public abstract class Verb implements Callable<Integer> {
      * Sends a request and returns the answer. {@code progress} receives the lines that the node sends before the
      * answer.
      */
-    public final JsonObject ask(LocalClient node, JsonObject request, Consumer<JsonObject> progress) throws IOException {
+    public final JsonObject ask(LocalClient node, JsonObject request, Consumer<JsonObject> progress)
+            throws IOException {
         return node.ask(request, progress);
     }
 
     /** Sends a request, and prints one field of the answer: as JSON, or as the lines that {@code format} returns. */
-    public final int show(LocalClient node, JsonObject request, String field, Function<JsonElement, List<String>> format)
+    public final int show(
+            LocalClient node, JsonObject request, String field, Function<JsonElement, List<String>> format)
             throws IOException {
         JsonObject answer = node.ask(request, Verb::ignoreProgress);
         if (!isOk(answer)) {

@@ -1,6 +1,4 @@
-/**
- * What all verbs share: their base class, tables, amounts and exit statuses.
- */
+/** What all verbs share: their base class, tables, amounts and exit statuses. */
 @NullMarked
 package org.fulcrum.runtime.node.cli.text;
 

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.cli.cluster;
 
-import org.fulcrum.runtime.node.cli.CommandTree;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +20,7 @@ import org.fulcrum.runtime.core.balance.ProcessClass;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.SiteRules;
 import org.fulcrum.runtime.core.balance.Situation;
+import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.sim.Recorder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
