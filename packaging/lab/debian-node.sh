@@ -18,7 +18,7 @@ cp "$state/../hosts" etc/hosts
 ln -s /dev/null etc/systemd/system/console-getty.service
 ln -s /dev/null etc/systemd/system/timers.target
 
-mkdir -p -m 1777 "$state/../srv"
+install -d -m 1777 "$state/../srv"
 mount --bind "$state/../srv" srv # all nodes share this directory
 mount -t proc proc proc
 mount --bind -o ro proc/sys proc/sys

@@ -7,6 +7,7 @@ readonly cache=/var/cache/fulcrum-lab
 readonly packages=systemd-sysv,dbus,udev,kmod,iproute2,procps,libssl3,openssh-server,python3-minimal
 
 # shellcheck disable=SC1091
+# shellcheck source=/dev/null
 release=$(. /etc/os-release && echo "$VERSION_CODENAME")
 root=$cache/$release-$(cksum <<<"$packages" | cut -d' ' -f1)
 readonly release root

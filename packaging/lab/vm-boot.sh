@@ -1,4 +1,5 @@
 #!/bin/busybox sh
+# shellcheck shell=dash
 # The first process of a lab's virtual machine. Mounts a disk or the files of the surrounding machine.
 for module in /modules/*; do /bin/busybox insmod "$module"; done
 /bin/busybox mount -t proc proc /proc

@@ -1,0 +1,67 @@
+# shellcheck shell=bash
+# A part of lab.sh: the bridge, the addresses and the state directory.
+
+# The bridge has its own namespace, so that the network of the machine contains nothing of the lab.
+make_bridge() {
+  detach --net -- sleep infinity
+  remember "$state/bridge" $!
+  until_deadline "$namespace_seconds" has_own_net "$!" || die 1 'the bridge did not start'
+  in_net "$!" ip link add br0 type bridge
+  in_net "$!" ip link set br0 up
+}
+
+has_own_net() { # PID
+  [ "$(readlink "/proc/$1/ns/net" 2>/dev/null)" != "$(readlink /proc/self/ns/net)" ]
+}
+
+in_net() { # PID CMD…
+  local pid=$1
+  shift
+  nsenter --target "$pid" --net -- "$@"
+}
+
+# Connects the network of a process with the bridge, and sets the address of the process.
+connect_to_bridge() { # PID NAME ADDRESS
+  in_net "$(recall "$state/bridge")" sh -ec "
+    ip link add 'to-$2' type veth peer name eth0 netns $1
+    ip link set 'to-$2' master br0 up"
+  in_net "$1" sh -ec "ip addr add $3/24 dev eth0; ip link set eth0 up; ip link set lo up"
+}
+
+address() { # NUMBER
+  printf '10.77.%s.%s\n' "$(cat "$state/subnet")" "$1"
+}
+
+# Chooses the third byte of the addresses: the lowest number that no other lab uses. Labs could use the same number, but
+# logs are easier to read if they do not.
+claim_subnet() {
+  local used k=0
+  used=$(cat "$labs"/*/subnet 2>/dev/null || true)
+  while grep -qx "$k" <<<"$used"; do k=$((k + 1)); done
+  printf '%s\n' "$k" >"$state/subnet"
+}
+
+# Each node mounts its own /run/fulcrum over the directory of the machine.
+make_state_directory() {
+  mkdir -p "$state" /run/fulcrum
+  case ,$(findmnt -n -o OPTIONS --target "$state"), in
+    *,noexec,*) die 1 "$labs is mounted with noexec, but a lab runs programs from there; mount it with exec" ;;
+  esac
+  claim_subnet
+}
+
+# If a directory is removed, the mounts of other namespaces on it disappear. So /run/fulcrum is removed only with the
+# last lab.
+remove_state_directory() {
+  rm -rf "$state"
+  if rmdir "$labs" 2>/dev/null; then rmdir /run/fulcrum 2>/dev/null || true; fi
+}
+
+# Runs a command that changes something that all labs share. Only one lab can do this at a time. The lock is the
+# directory itself, so that no lock file remains.
+one_lab_at_a_time() { # CMD…
+  exec 8</run/lock
+  flock 8
+  "$@"
+  exec 8<&-
+}
