@@ -13,6 +13,7 @@
 #include <sys/timerfd.h>
 
 #define FIVE_SECONDS 5000
+#define FIVE_MINUTES 300000
 
 static volatile sig_atomic_t seen[NSIG], thread_rounds;
 static sigset_t in_handler, own;
@@ -282,11 +283,14 @@ static void more_descriptors(void)
 	}
 }
 
-/* A thread that accepts such a signal gets it, although a descriptor also reads this signal. */
+/*
+ * A thread that accepts such a signal gets it, although a descriptor also reads this signal. On a host, the signal
+ * arrives late. So the timeouts of these waits must not expire during the pause of a move.
+ */
 static void signal_reaches_accepting_thread(void)
 {
 	sigset_t one = set_of(SIGPWR, SIGPWR, SIGPWR), admits = without(own, SIGPWR);
-	struct timespec time = {FIVE_SECONDS / 1000, 0};
+	struct timespec time = {FIVE_MINUTES / 1000, 0};
 	int before = seen[SIGPWR];
 
 	CHECK(sigprocmask(SIG_UNBLOCK, &one, NULL) == 0);
@@ -296,7 +300,7 @@ static void signal_reaches_accepting_thread(void)
 	signal_soon(SIGPWR, 2);
 	CHECK(sigtimedwait(&one, NULL, &time) == SIGPWR);
 	signal_soon(SIGPWR, 2);
-	CHECK(by_ppoll(FIVE_SECONDS, &admits) == -1 && errno == EINTR && seen[SIGPWR] == before + 3);
+	CHECK(by_ppoll(FIVE_MINUTES, &admits) == -1 && errno == EINTR && seen[SIGPWR] == before + 3);
 }
 
 static void round_of_waits(void)
