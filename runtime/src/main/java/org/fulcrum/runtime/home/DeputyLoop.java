@@ -366,19 +366,21 @@ public final class DeputyLoop {
     /** Relays all signals that have arrived so far, so that the host gets them before the next result. */
     private void relaySignals() {
         long deadline = System.nanoTime() + SIGNALS_TIMEOUT_NANOS;
-        while (signalRelay.isListening()
-                && (signalfdSignals.isSignalComing() || signalRelay.hasNext())
-                && System.nanoTime() - deadline < 0) {
-            relaySignal();
+        boolean more = true;
+        while (more && signalRelay.isListening() && System.nanoTime() - deadline < 0) {
+            boolean coming = !signalfdSignals.isListenerAsleep() && (signalfdSignals.isSignalComing() || signalRelay.hasNext());
+            more = relaySignal() || coming;
         }
     }
 
-    private void relaySignal() {
+    /** Relays the next signal from the listener's socket. Returns false if there is none. */
+    private boolean relaySignal() {
         SignalLog.LoggedSignal taken = signalRelay.takeNext();
         if (taken != null) {
             signalfdSignals.signalTaken(SignalInfo.signal(taken.info()));
             relay(taken);
         }
+        return taken != null;
     }
 
     private void announceSignals() {

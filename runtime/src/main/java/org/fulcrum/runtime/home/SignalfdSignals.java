@@ -138,8 +138,12 @@ final class SignalfdSignals implements AutoCloseable {
         relay.run();
     }
 
-    /** Returns whether a signal is pending that the listener will take, or is taking now. */
+    /** Returns whether the listener sleeps. All signals that it has taken are then in its socket, or wait for room there. */
+boolean isListenerAsleep() { return listener.isAsleep(); }
+
+/** Returns whether a signal is pending that the listener will take, or is taking now. */
     boolean isSignalComing() {
+
         listener.read();
         return listener.running()
                 || (listener.pendingSignalMask() & SignalDescriptors.listenerMask(signalfdMask & ~released)) != 0;

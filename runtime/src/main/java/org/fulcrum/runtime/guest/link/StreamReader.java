@@ -67,9 +67,9 @@ public final class StreamReader {
     private void readAll() throws IOException {
         readLock.lock();
         try {
-            while (!ended && readNext()) {}
+            while (!ended && readNext() && stream.hasBufferedFrame()) {}
             if (!ended) {
-                epoll.arm(stream.socket().fd());
+                epoll.arm(stream.socket().fd()); // also reports the data that is still in the socket
             }
         } finally {
             readLock.unlock();

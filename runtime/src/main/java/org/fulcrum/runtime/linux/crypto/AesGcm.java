@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux.crypto;
 
-import static org.fulcrum.runtime.linux.crypto.LibCrypto.check;
+import static org.fulcrum.runtime.linux.crypto.GcmContext.NONCE_BYTES;
+import static org.fulcrum.runtime.linux.crypto.GcmContext.TAG_BYTES;
 
 import java.io.ByteArrayOutputStream;
 import java.lang.foreign.MemorySegment;
@@ -27,16 +28,9 @@ import org.jspecify.annotations.Nullable;
  * AES-GCM as TLS uses it: a nonce of 12 bytes, a tag of 16 bytes, and one {@code init} per message. Not thread-safe.
  */
 final class AesGcm extends CipherSpi {
-    private static final int NONCE_BYTES = 12;
-    private static final int TAG_BYTES = 16;
     private static final int BLOCK_BYTES = 16;
-    private static final int GET_TAG = 0x10;
-    private static final int SET_TAG = 0x11;
 
-    /** Space at the start of the scratch buffer, where the library stores the length of its output. */
-    private static final int LENGTH_BYTES = 8;
-
-    private final long context = check(LibCrypto.EVP_CIPHER_CTX_new());
+    private final GcmContext context = new GcmContext();
     private final ByteArrayOutputStream earlierInput = new ByteArrayOutputStream();
     private ByteBuffer scratch = ByteBuffer.allocateDirect(256);
     private long scratchAddress = address(scratch);
@@ -45,10 +39,7 @@ final class AesGcm extends CipherSpi {
     private boolean encrypting;
     private boolean initialized;
 
-    AesGcm() {
-        long owned = context;
-        LibCryptoProvider.CLEANER.register(this, () -> LibCrypto.EVP_CIPHER_CTX_free(owned));
-    }
+    
 
     @Override
     @SuppressWarnings("ReferenceEquality") // an equal key in another object is only loaded again
@@ -68,7 +59,7 @@ final class AesGcm extends CipherSpi {
             if (key != currentKey) {
                 loadKey(key);
             }
-            check(LibCrypto.EVP_CipherInit_ex(context, 0, 0, 0, toScratch(nonce, 0, NONCE_BYTES), encrypting ? 1 : 0));
+            context.begin(toScratch(nonce, 0, NONCE_BYTES), encrypting);
             earlierInput.reset();
             initialized = true;
         } finally {
@@ -92,20 +83,18 @@ final class AesGcm extends CipherSpi {
         if (bytes == null || (bytes.length != 16 && bytes.length != 32)) {
             throw new InvalidKeyException("the key must have 16 or 32 bytes");
         }
-        long cipher = check(LibCrypto.EVP_get_cipherbyname(bytes.length == 16 ? "aes-128-gcm" : "aes-256-gcm"));
-        check(LibCrypto.EVP_CipherInit_ex(context, cipher, 0, toScratch(bytes, 0, bytes.length), 0, 1));
-        scratch.put(LENGTH_BYTES, new byte[bytes.length]);
+        context.setKey(bytes);
         currentKey = key;
     }
 
     /** Copies bytes into native memory, with space for a tag after them. Returns their address. */
     private long toScratch(byte[] bytes, int offset, int length) {
-        if (scratch.capacity() - LENGTH_BYTES - TAG_BYTES < length) {
+        if (scratch.capacity() - TAG_BYTES < length) {
             scratch = ByteBuffer.allocateDirect(2 * length);
             scratchAddress = address(scratch);
         }
-        scratch.put(LENGTH_BYTES, bytes, offset, length);
-        return scratchAddress + LENGTH_BYTES;
+        scratch.put(0, bytes, offset, length);
+        return scratchAddress;
     }
 
     private static long address(ByteBuffer direct) {
@@ -116,7 +105,7 @@ final class AesGcm extends CipherSpi {
     protected void engineUpdateAAD(byte[] input, int offset, int length) {
         long data = toScratch(input, offset, length);
         try {
-            check(LibCrypto.EVP_CipherUpdate(context, 0, scratchAddress, data, length));
+            context.authenticate(data, length);
         } finally {
             Reference.reachabilityFence(this);
         }
@@ -147,7 +136,7 @@ final class AesGcm extends CipherSpi {
             earlierInput.write(input, offset, length);
         }
         transform(toScratch(earlierInput.toByteArray(), 0, earlierInput.size()), earlierInput.size());
-        scratch.get(LENGTH_BYTES, output);
+        scratch.get(0, output);
         return output;
     }
 
@@ -187,18 +176,11 @@ final class AesGcm extends CipherSpi {
         if (textBytes < 0) {
             throw new AEADBadTagException("the message is shorter than a tag");
         }
-        long tag = data + textBytes;
         try {
-            check(LibCrypto.EVP_CipherUpdate(context, data, scratchAddress, data, textBytes));
             if (encrypting) {
-                check(LibCrypto.EVP_CipherFinal_ex(context, tag, scratchAddress));
-                check(LibCrypto.EVP_CIPHER_CTX_ctrl(context, GET_TAG, TAG_BYTES, tag));
-            } else {
-                check(LibCrypto.EVP_CIPHER_CTX_ctrl(context, SET_TAG, TAG_BYTES, tag));
-                if (LibCrypto.EVP_CipherFinal_ex(context, tag, scratchAddress) != 1) {
-                    LibCrypto.ERR_clear_error();
-                    throw new AEADBadTagException("the message was changed, or has another key");
-                }
+                context.encrypt(data, data, textBytes);
+            } else if (!context.decrypt(data, data, textBytes)) {
+                throw new AEADBadTagException("the message was changed, or has another key");
             }
         } finally {
             Reference.reachabilityFence(this);

@@ -1,6 +1,10 @@
 package org.fulcrum.runtime.linux.crypto;
 
+import org.fulcrum.runtime.linux.sys.NativeFunction;
+
 import com.sun.jna.Native;
+import com.sun.jna.NativeLibrary;
+import com.sun.jna.Pointer;
 import java.security.ProviderException;
 
 /** Functions of OpenSSL 3, with the names of their manual pages. A {@code long} is a pointer or a size. */
@@ -12,6 +16,11 @@ final class LibCrypto {
     /** Binds the functions. Throws {@link UnsatisfiedLinkError} if the library is missing. */
     static void load() {
         Native.register(LibCrypto.class, LIBRARY);
+    }
+
+    /** Returns a function that is called too often for JNA. */
+    static NativeFunction function(String name) {
+        return new NativeFunction(Pointer.nativeValue(NativeLibrary.getInstance(LIBRARY).getFunction(name)));
     }
 
     /** Returns a status or a pointer. Throws an exception if the value reports a failure. */
@@ -33,14 +42,6 @@ final class LibCrypto {
     static native long EVP_CIPHER_CTX_new();
 
     static native void EVP_CIPHER_CTX_free(long context);
-
-    static native int EVP_CIPHER_CTX_ctrl(long context, int command, int length, long data);
-
-    static native int EVP_CipherInit_ex(long context, long cipher, long engine, long key, long iv, int encrypt);
-
-    static native int EVP_CipherUpdate(long context, long output, long outputLength, long input, int length);
-
-    static native int EVP_CipherFinal_ex(long context, long output, long outputLength);
 
     static native long d2i_PUBKEY(long reused, long[] encoded, long length);
 

@@ -49,4 +49,7 @@ public final class LibCryptoProvider extends Provider {
                             LibCrypto.LIBRARY);
         }
     }
+
+/** Returns whether {@link #install} has found the library. */
+public static boolean isInstalled() { return Security.getProvider(NAME) != null; }
 }

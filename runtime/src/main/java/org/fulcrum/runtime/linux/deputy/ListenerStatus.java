@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux.deputy;
 
+import java.nio.charset.StandardCharsets;
+
 import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 
@@ -22,8 +24,12 @@ public final class ListenerStatus implements AutoCloseable {
     private static final int DIGITS = 16;
     private static final int HEXADECIMAL = 16;
 
+/** Covers the tid, the name and the state at the start of the file stat. */
+private static final int STAT_HEAD_BYTES = 32;
+
     private final NativeMemory text = new NativeMemory(TEXT_BYTES + Long.BYTES);
     private final int file;
+    private final int statFile;
     private boolean running;
     private long pendingSignalMask;
 
@@ -33,8 +39,18 @@ public final class ListenerStatus implements AutoCloseable {
      * @param tid thread id of the listener
      */
     public ListenerStatus(int tid) {
-        NativeMemory path = NativeMemory.ofString("/proc/" + tid + "/status");
-        file = (int) Kernel.call(Nr.OPENAT, AT_FDCWD, path.address(), O_CLOEXEC, 0);
+        file = Descriptors.openForReading("/proc/" + tid + "/status");
+        statFile = Descriptors.openForReading("/proc/" + tid + "/task/" + tid + "/stat");
+    }
+
+    /**
+     * Returns whether the listener sleeps now. It has then taken all signals that it can take, because the sender of a
+     * signal wakes it. This test is much cheaper than {@link #read}.
+     */
+    public boolean isAsleep() {
+        long length = Kernel.call(Nr.PREAD64, statFile, text.address(), STAT_HEAD_BYTES, 0);
+        String head = new String(text.get(0, (int) Math.max(0, length)), StandardCharsets.ISO_8859_1);
+        return head.startsWith(") S", head.lastIndexOf(')'));
     }
 
     /**
@@ -72,5 +88,6 @@ public final class ListenerStatus implements AutoCloseable {
     @Override
     public void close() {
         Descriptors.close(file);
+Descriptors.close(statFile);
     }
 }

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux.net;
 
+import org.fulcrum.runtime.linux.crypto.LibCryptoProvider;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,7 +20,7 @@ import org.fulcrum.runtime.security.Identity;
  * Sends and receives frames over a TCP socket. Only one thread may receive. Any thread may send; frames are sent one
  * after the other. A received frame stays in the stream's memory until the next frame is received.
  */
-public final class FrameStream implements AutoCloseable {
+public final class FrameStream implements CallChannel, ReceivedFrame, AutoCloseable {
     /** Max payload that is accepted from a peer, in bytes, unless {@link #limit} sets another size. */
     public static final int MAX_FRAME_BYTES = 32 << 20;
 
@@ -56,6 +58,9 @@ public final class FrameStream implements AutoCloseable {
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setCipherSuites(new String[] {"TLS_AES_128_GCM_SHA256"});
         parameters.setNamedGroups(new String[] {"x25519"}); // the client would compute a key for a second group too
+        if (LibCryptoProvider.isInstalled()) {
+            parameters.setApplicationProtocols(new String[] {RecordLayer.PROTOCOL});
+        }
         engine.setSSLParameters(parameters);
         socket.startTls(engine);
         Identity identity = credentials.peer(engine.getSession());
@@ -104,7 +109,7 @@ public final class FrameStream implements AutoCloseable {
 
     private FrameHeader peek() throws IOException {
         return FrameHeader.decode(
-                incomingView.duplicate().order(ByteOrder.LITTLE_ENDIAN).position(start), limit);
+                incomingView.position(start), limit);
     }
 
     /**
@@ -172,7 +177,7 @@ public final class FrameStream implements AutoCloseable {
     }
 
     private void compact(int have) {
-        incomingView.put(0, incomingView, start, have);
+        if (have > 0) { incomingView.put(0, incomingView, start, have); }
         start = 0;
         end = have;
     }
@@ -189,27 +194,27 @@ public final class FrameStream implements AutoCloseable {
         incomingView = largerView;
     }
 
-    /** Returns the type of the received frame. */
+    @Override
     public int type() {
         return header.type();
     }
 
-    /** Returns the sequence number of the received frame. */
+    @Override
     public long sequence() {
         return header.sequence();
     }
 
-    /** Returns the size of the received payload, in bytes. */
+    @Override
     public int length() {
         return header.length();
     }
 
-    /** Returns the address of the received payload. */
+    @Override
     public long payloadAddress() {
         return incoming.at(start);
     }
 
-    /** Returns 64 bits of the received payload, from an offset on. */
+    @Override
     public long payloadLong(int offset) throws IOException {
         if (offset < 0 || offset + 8 > header.length()) {
             throw new EOFException("frame of type " + header.type() + " is too short: " + header.length() + " bytes");
@@ -217,7 +222,7 @@ public final class FrameStream implements AutoCloseable {
         return incoming.getLong(start + (long) offset);
     }
 
-    /** Returns a copy of the received payload. */
+    @Override
     public byte[] payload() {
         return incoming.get(start, header.length());
     }
@@ -227,7 +232,7 @@ public final class FrameStream implements AutoCloseable {
         return new FrameReader(incomingView.slice(start, header.length()));
     }
 
-    /** Sends a frame. */
+    @Override
     public void send(int type, long sequence, byte[] payload) throws IOException {
         sendLock.lock();
         try {
@@ -239,10 +244,7 @@ public final class FrameStream implements AutoCloseable {
         }
     }
 
-    /**
-     * Sends a frame from {@code memory}. The payload is at offset {@value FrameHeader#BYTES}; this method writes the
-     * header before it.
-     */
+    @Override
     public void send(int type, long sequence, NativeMemory memory, int length) throws IOException {
         sendLock.lock();
         try {
@@ -252,11 +254,7 @@ public final class FrameStream implements AutoCloseable {
         }
     }
 
-    /**
-     * Sends a frame whose payload comes from memory and from a pipe. The payload starts with {@code head} bytes of
-     * {@code memory}, from offset {@value FrameHeader#BYTES} on. Then follow {@code bytes} bytes of the pipe, padded
-     * with zeros to a multiple of 8. This method writes the frame's header to the start of {@code memory}.
-     */
+    @Override
     public void send(int type, long sequence, NativeMemory memory, int head, FilePipe pipe, int bytes)
             throws IOException {
         int padding = -bytes & 7;
@@ -316,11 +314,11 @@ public final class FrameStream implements AutoCloseable {
             end = 0;
             consumed = 0;
         }
-        socket.tls().ifPresent(TlsLayer::shrinkInput);
+        socket.tls().ifPresent(EncryptionLayer::shrinkInput);
         if (sendLock.tryLock()) {
             try {
                 outgoing = outgoing.shrunkTo(FIRST_BUFFER_BYTES);
-                socket.tls().ifPresent(TlsLayer::shrinkOutput);
+                socket.tls().ifPresent(EncryptionLayer::shrinkOutput);
             } finally {
                 sendLock.unlock();
             }

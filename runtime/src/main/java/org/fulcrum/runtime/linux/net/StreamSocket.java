@@ -54,7 +54,7 @@ public final class StreamSocket implements AutoCloseable {
 
     private final int fd;
     private volatile boolean closed;
-    private volatile @Nullable TlsLayer tls;
+    private volatile @Nullable EncryptionLayer tls;
     private volatile PeerWatches.@Nullable Watch watch;
     private volatile @Nullable Identity forbiddenPeer;
 
@@ -144,7 +144,7 @@ public final class StreamSocket implements AutoCloseable {
     void startTls(SSLEngine engine) throws IOException {
         TlsLayer layer = new TlsLayer(this, engine);
         layer.handshake();
-        tls = layer;
+        tls = layer.layerForData();
     }
 
     /** Cuts this connection as soon as its peer is forbidden. Bytes that have already arrived are not read any more. */
@@ -177,7 +177,7 @@ public final class StreamSocket implements AutoCloseable {
 
     /** Returns whether there is unread data that poll(2) does not report. */
     boolean hasBufferedData() throws IOException {
-        TlsLayer layer = tls;
+        EncryptionLayer layer = tls;
         return layer != null && layer.hasBufferedData();
     }
 
@@ -227,7 +227,7 @@ public final class StreamSocket implements AutoCloseable {
     }
 
     private int read(long address, int length, boolean wait) throws IOException {
-        TlsLayer layer = tls;
+        EncryptionLayer layer = tls;
         return layer == null ? readRaw(address, length, wait) : layer.read(address, length, wait);
     }
 
@@ -287,7 +287,7 @@ public final class StreamSocket implements AutoCloseable {
     }
 
     private void write(long address, long length, boolean moreFollows) throws IOException {
-        TlsLayer layer = tls;
+        EncryptionLayer layer = tls;
         if (layer == null) {
             writeRaw(address, length, moreFollows);
         } else {
@@ -373,7 +373,7 @@ public final class StreamSocket implements AutoCloseable {
     }
 
     /** Returns the layer that encrypts the connection, if there is one. */
-    Optional<TlsLayer> tls() {
+    Optional<EncryptionLayer> tls() {
         return Optional.ofNullable(tls);
     }
 }

@@ -11,12 +11,12 @@ import javax.net.ssl.SSLException;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
- * Encrypts and decrypts the bytes of a {@link StreamSocket}. One thread may read while another writes. The reader never
+ * TLS by the JDK's engine: the handshake, and all data if the peer does not offer a {@link RecordLayer}. The reader never
  * waits for the writer's socket, so two peers with full sockets cannot block each other.
  *
  * <p>No close_notify is sent. All protocols on these streams state their lengths, and so detect a truncation.
  */
-final class TlsLayer {
+final class TlsLayer implements EncryptionLayer {
     private static final int HEADER_BYTES = 5;
 
     /** Space for one record with 16 KiB of data. */
@@ -73,6 +73,28 @@ final class TlsLayer {
         }
     }
 
+    /**
+     * Returns the layer for the data after the handshake. Before a {@link RecordLayer} begins, the server sends one last
+     * byte by TLS. The client then knows that no session ticket or alert follows.
+     */
+    EncryptionLayer layerForData() throws IOException {
+        if (!RecordLayer.PROTOCOL.equals(engine.getApplicationProtocol())) {
+            return this;
+        }
+        if (engine.getUseClientMode()) {
+            while (!decrypted.hasRemaining()) {
+                receiveHandshakeRecord();
+            }
+        } else {
+            ByteBuffer lastByte = ByteBuffer.allocate(1);
+            while (lastByte.hasRemaining()) {
+                encrypt(lastByte);
+            }
+            flush();
+        }
+        return new RecordLayer(socket, engine, receivedMemory, received.compact().position(), unsentMemory);
+    }
+
     private void receiveHandshakeRecord() throws IOException {
         flush();
         if (hasRecord()) {
@@ -82,7 +104,8 @@ final class TlsLayer {
         }
     }
 
-    /** Returns whether data can be read without the socket. poll(2) does not report such data. */
+    @Override
+public 
     boolean hasBufferedData() throws IOException {
         while (!decrypted.hasRemaining() && hasRecord()) {
             if (decrypt() == HandshakeStatus.NEED_WRAP) {
@@ -92,7 +115,8 @@ final class TlsLayer {
         return decrypted.hasRemaining();
     }
 
-    /** Reads data. Returns the number of bytes, 0 if there are none and {@code wait} is false, or -1 at the end. */
+    @Override
+public 
     int read(long address, int length, boolean wait) throws IOException {
         while (!hasBufferedData()) {
             int got = receive(wait);
@@ -157,7 +181,8 @@ final class TlsLayer {
         }
     }
 
-    /** Writes all bytes. If {@code moreFollows} is true, the last records may wait for the next write. */
+    @Override
+public 
     void write(long address, long length, boolean moreFollows) throws IOException {
         ByteBuffer source = NativeMemory.bufferAt(address, length);
         while (source.hasRemaining()) {
@@ -190,7 +215,8 @@ final class TlsLayer {
         socket.writeRaw(unsentMemory.address(), length, false);
     }
 
-    /** Frees the pages of the buffer for reading, if it is empty. No thread may read meanwhile. */
+    @Override
+public 
     void shrinkInput() {
         if (receivedMuch && !received.hasRemaining()) {
             receivedMuch = false;
@@ -198,7 +224,8 @@ final class TlsLayer {
         }
     }
 
-    /** Frees the pages of the buffer for writing, if it is empty. No thread may write meanwhile. */
+    @Override
+public 
     void shrinkOutput() {
         if (sentMuch && unsent.position() == 0) {
             sentMuch = false;

@@ -72,12 +72,7 @@ public final class MappingQuery implements AutoCloseable {
     }
 
     private boolean open() {
-        NativeMemory path = NativeMemory.ofString("/proc/" + pid + "/maps");
-        try {
-            fd = (int) Kernel.call(Nr.OPENAT, AT_FDCWD, path.address(), O_CLOEXEC);
-        } finally {
-            Reference.reachabilityFence(path);
-        }
+        fd = Descriptors.openForReading("/proc/" + pid + "/maps");
         return fd >= 0;
     }
 

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.linux.sys;
 
+import java.lang.ref.Reference;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+
 import static org.fulcrum.runtime.abi.FileControl.F_GETFL;
 import static org.fulcrum.runtime.abi.SocketFlags.SCM_RIGHTS;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
@@ -29,6 +33,16 @@ public final class Descriptors {
     /** Closes a descriptor of this runtime. */
     public static void close(int fd) {
         Kernel.call(Nr.CLOSE, fd);
+    }
+
+    /** Opens a file for reading. Returns the descriptor, or a negative errno. */
+    public static int openForReading(String path) {
+        NativeMemory name = NativeMemory.ofString(path);
+        try {
+            return (int) Kernel.call(Nr.OPENAT, AT_FDCWD, name.address(), O_CLOEXEC);
+        } finally {
+            Reference.reachabilityFence(name);
+        }
     }
 
     /** Opens a pidfd, which becomes readable when the process ends. */

@@ -97,8 +97,9 @@ public final class Epoll implements AutoCloseable {
     public int await(SpinBudget spin, int timeoutMillis) {
         spin.begin();
         long startNanos = System.nanoTime();
-        int ready = spin.shouldSpin() ? await(0) : 0;
-        while (ready == 0 && spin.shouldSpin() && spin.shouldPollAgain()) {
+        boolean spins = spin.shouldSpin();
+        int ready = spins ? await(0) : 0;
+        while (ready == 0 && spins && spin.shouldPollAgain()) {
             ready = await(0);
         }
         if (ready == 0) {

@@ -1,22 +1,22 @@
 package org.fulcrum.runtime.linux.sys;
 
-import com.sun.jna.Native;
+
 import org.fulcrum.runtime.abi.Errno;
 
 /** Makes raw system calls. Thread-safe. */
 public final class Kernel {
-    static {
-        Native.register(Kernel.class, "c");
-    }
+    /** Like syscall(2), with the number as the last argument. Sets no errno, which would be costly to fetch. */
+    private static final NativeFunction SYSCALL = NativeFunction.ofCode(
+            "488b442408" // mov 8(%rsp), %rax
+                    + "4989ca" // mov %rcx, %r10
+                    + "0f05" // syscall
+                    + "c3"); // ret
 
     private Kernel() {}
 
-    private static native long syscall(long nr, long a, long b, long c, long d, long e, long f);
-
     /** Makes a system call. Returns the kernel's result, which is a negative errno on failure. */
     public static long call(int nr, long a, long b, long c, long d, long e, long f) {
-        long result = syscall(nr, a, b, c, d, e, f);
-        return result == -1 ? -Native.getLastError() : result;
+        return SYSCALL.call(a, b, c, d, e, f, nr);
     }
 
     /** Makes a system call without arguments. */

@@ -25,6 +25,9 @@ public final class NativeMemory {
     private static final long ALIGNMENT_BYTES = 64;
     private static final long MIN_DISCARD_BYTES = 32 << 10;
 
+    @SuppressWarnings("restricted") // a caller that passes an address has checked its bounds, as for a system call
+    private static final MemorySegment ALL_ADDRESSES = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+
     private final MemorySegment segment;
 
     /** Allocates {@code bytes} bytes. */
@@ -171,17 +174,18 @@ public final class NativeMemory {
     }
 
     /** Copies bytes from another address outside the Java heap into this memory. */
-    @SuppressWarnings("restricted") // the address belongs to a received frame, and the caller has checked its bounds
     public void copyFrom(long offset, long address, long length) {
-        MemorySegment source = MemorySegment.ofAddress(address).reinterpret(length);
-        MemorySegment.copy(source, 0, segment, offset, length);
+        MemorySegment.copy(ALL_ADDRESSES, address, segment, offset, length);
+    }
+
+    /** Copies bytes of this memory to another address outside the Java heap. */
+    public void copyTo(long offset, long address, long length) {
+        MemorySegment.copy(segment, offset, ALL_ADDRESSES, address, length);
     }
 
     /** Returns a buffer that shows memory at an address outside the Java heap. */
-    @SuppressWarnings("restricted")
-    public // the caller owns the memory, as for a system call
-    static ByteBuffer bufferAt(long address, long length) {
-        return MemorySegment.ofAddress(address).reinterpret(length).asByteBuffer();
+    public static ByteBuffer bufferAt(long address, long length) {
+        return ALL_ADDRESSES.asSlice(address, length).asByteBuffer();
     }
 
     /** Sets a range to zero. */

@@ -4,7 +4,7 @@ package org.fulcrum.runtime.linux.sys;
  * Limits how long a thread polls for an event before it sleeps. If events are frequent, waking a thread costs more than
  * polling. If they are rare, polling wastes a processor. The budget grows while events arrive within
  * {@value #MAX_NANOS} ns, and otherwise shrinks to 0. The kernel's halt polling works in the same way
- * (Documentation/virt/kvm/halt-polling.rst). For one thread at a time.
+ * (Documentation/virt/kvm/halt-polling.rst). No thread polls while all processors are busy. For one thread at a time.
  */
 public final class SpinBudget {
     /** Max polling time, in nanoseconds. This is about one round trip within a machine room. */
@@ -15,13 +15,19 @@ public final class SpinBudget {
     /** Max time between two polls, in nanoseconds. If more time passes, another thread needs the processor. */
     private static final long DESCHEDULED_NANOS = 50_000;
 
+    private final IdleProcessors idleProcessors;
     private long budget;
     private long beginNanos;
     private long lastPollNanos;
 
+    /** Creates a budget of 0. */
+    public SpinBudget() { this(IdleProcessors.OF_NODE); }
+
+    SpinBudget(IdleProcessors idleProcessors) { this.idleProcessors = idleProcessors; }
+
     /** Returns whether it is worthwhile now to poll before sleeping. */
     public boolean shouldSpin() {
-        return budget > 0;
+        return budget > 0 && idleProcessors.exist(System.nanoTime());
     }
 
     /** Starts polling for an event. */

@@ -1,0 +1,53 @@
+package org.fulcrum.runtime.linux.sys;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.function.IntSupplier;
+import org.fulcrum.runtime.abi.Nr;
+
+/**
+ * Finds out whether this node has a processor to spare. It has one if no thread waits for a processor, although the
+ * caller occupies one. Reads the number of runnable threads from /proc/loadavg, at most once per millisecond. Thread-safe.
+ */
+final class IdleProcessors {
+    private static final long INTERVAL_NANOS = 1_000_000;
+
+    /** A single count is often too high, because it includes threads that are about to sleep. */
+    private static final int BUSY_COUNTS = 3;
+
+    private static final int TEXT_BYTES = 96;
+    
+    private static final NativeMemory TEXT = new NativeMemory(TEXT_BYTES);
+    private static final int FILE = Descriptors.openForReading("/proc/loadavg");
+
+    static final IdleProcessors OF_NODE =
+            new IdleProcessors(Runtime.getRuntime().availableProcessors(), IdleProcessors::countRunnableThreads);
+
+    private final int processors;
+    private final IntSupplier runnableThreads;
+    private final AtomicLong nextCountNanos = new AtomicLong(System.nanoTime());
+    private final AtomicInteger busyCounts = new AtomicInteger();
+
+    IdleProcessors(int processors, IntSupplier runnableThreads) {
+        this.processors = processors;
+        this.runnableThreads = runnableThreads;
+    }
+
+    /** Returns whether a thread can poll without taking a processor from other threads. */
+    boolean exist(long nowNanos) {
+        long due = nextCountNanos.get();
+        if (nowNanos - due >= 0 && nextCountNanos.compareAndSet(due, nowNanos + INTERVAL_NANOS)) {
+            busyCounts.set(runnableThreads.getAsInt() > processors ? Math.min(BUSY_COUNTS, busyCounts.get() + 1) : 0);
+        }
+        return busyCounts.get() < BUSY_COUNTS;
+    }
+
+    /** Returns the number before the slash in "0.20 0.18 0.12 1/80 11206". Without the file, the node counts as busy. */
+    static synchronized int countRunnableThreads() {
+        long length = Kernel.call(Nr.PREAD64, FILE, TEXT.address(), TEXT_BYTES, 0);
+        String text = new String(TEXT.get(0, (int) Math.max(0, length)), StandardCharsets.ISO_8859_1);
+        int slash = text.indexOf('/');
+        return slash < 0 ? Integer.MAX_VALUE : Integer.parseInt(text, text.lastIndexOf(' ', slash) + 1, slash, 10);
+    }
+}
