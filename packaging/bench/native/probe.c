@@ -24,6 +24,7 @@
 #define BATCH_NANOS 100000000L
 #define BATCH_CALLS 65536 /* the bytes a pipe holds (pipe(7)), one a call */
 #define STREAM_CHUNK (1 << 20)
+#define PAGE 4096
 #define BLOCK 65536
 #define BLOCKS 256
 
@@ -197,6 +198,23 @@ static int read_block(int fd)
 	return pread(fd, block, sizeof(block), turn++ % BLOCKS * BLOCK) == sizeof(block) ? 0 : -1;
 }
 
+/* Reads the file from its start to its end, again and again. */
+static int read_in_order(int fd)
+{
+	static char page[PAGE];
+	ssize_t got = read(fd, page, sizeof(page));
+
+	return got == sizeof(page) || (got == 0 && lseek(fd, 0, SEEK_SET) == 0) ? 0 : -1;
+}
+
+static int call_stat(int fd)
+{
+	struct stat status;
+
+	(void)fd;
+	return stat("/etc/passwd", &status);
+}
+
 static int call_getppid(int fd)
 {
 	(void)fd;
@@ -218,6 +236,8 @@ static const struct call calls[] = {
 	{"poll-pipe", fill_pipe, poll_pipe},
 	{"poll-nothing", empty_pipe, poll_nothing},
 	{"read-block", lay_out_file, read_block},
+	{"read-in-order", lay_out_file, read_in_order},
+	{"stat", nothing, call_stat},
 	{"getppid", nothing, call_getppid},
 	{"umask", nothing, call_umask},
 };
@@ -238,7 +258,9 @@ static int64_t batch(const struct call *call, int fd, long *count)
 /* Nanoseconds a call, one line a batch. */
 static int repeat(const char *name, const char *file)
 {
-	int fd = strcmp(name, "read-block") ? open(file, O_RDONLY) : open(file, O_RDWR | O_TMPFILE, 0600);
+	struct stat status;
+	int is_directory = stat(file, &status) == 0 && S_ISDIR(status.st_mode);
+	int fd = open(file, is_directory ? O_RDWR | O_TMPFILE : O_RDONLY, 0600);
 	long count;
 
 	if (fd < 0 || pipe(pipe_ends) < 0)
@@ -253,6 +275,24 @@ static int repeat(const char *name, const char *file)
 
 			report(nanos, count);
 		}
+	return 0;
+}
+
+/* For each line of input, reads the first byte of a file a fixed number of times. Prints nanoseconds per read. */
+static int reads(const char *file, long count)
+{
+	int fd = open(file, O_RDONLY);
+
+	puts("ready");
+	fflush(stdout);
+	while (told_to_go_on()) {
+		int64_t start = now();
+
+		for (long i = 0; i < count; i++)
+			if (read_file(fd) != 0)
+				err(1, "%s", file);
+		report(now() - start, count);
+	}
 	return 0;
 }
 
@@ -416,6 +456,8 @@ int main(int argc, char **argv)
 		return cpu_time(atoi(a));
 	if (!strcmp(mode, "call"))
 		return repeat(a, b);
+	if (!strcmp(mode, "reads"))
+		return reads(a, atol(b));
 	if (!strcmp(mode, "hold"))
 		return hold((size_t)atol(a));
 	if (!strcmp(mode, "echo"))
@@ -426,5 +468,5 @@ int main(int argc, char **argv)
 		return sink(a, b, (size_t)n);
 	if (!strcmp(mode, "source"))
 		return source(a, b, (size_t)n);
-	errx(2, "usage: probe spin|spins N | syscalls N | cpu-time PID | call NAME FILE|DIRECTORY | hold BYTES | echo|ping|sink|source HOST PORT [N]");
+	errx(2, "usage: probe spin|spins N | syscalls N | cpu-time PID | call NAME FILE|DIRECTORY | reads FILE N | hold BYTES | echo|ping|sink|source HOST PORT [N]");
 }

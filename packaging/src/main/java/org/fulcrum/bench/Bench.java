@@ -94,8 +94,8 @@ public final class Bench {
 
             Measures Fulcrum on this machine, in a separate lab of two nodes. Most values are compared with a baseline,
             which is measured in the same run and between the same nodes. Prints a table and writes the results to
-            packaging/bench/results. The benches from "commands" on have their own files there. The file "latest"
-            has the results of all other benches, and is written only if all benches have run.
+            packaging/bench/results. The benches from "calls-loaded" on have their own files there. The file "latest"
+            has the results of all other benches, and is written only if all of them have run.
 
               --only NAME   run only this bench; can be repeated, and the word --only can be omitted
               --quick       use fewer repetitions, and do not write the results to files
@@ -145,13 +145,14 @@ public final class Bench {
 
     private int run() throws IOException, InterruptedException {
         boolean complete = true;
+        List<Benches.NamedBench> benches = selected.isEmpty() ? Benches.ALL : Benches.named(selected);
         try (Lab lab = Lab.up(LAB, 2, Map.of(), configs)) {
             NodeBenches nodes = new NodeBenches(lab, quick ? Effort.QUICK : Effort.FULL, Turn.ALONE);
-            for (Benches.NamedBench named : selected.isEmpty() ? Benches.ALL : Benches.named(selected)) {
+            for (Benches.NamedBench named : benches) {
                 complete &= run(named, nodes);
             }
         }
-        if (complete && selected.isEmpty() && writesResults()) {
+        if (complete && benches.containsAll(Benches.BASIC) && writesResults()) {
             Results.write(results, "latest", measurements);
         }
         measurements.addAll(separateMeasurements);

@@ -18,7 +18,10 @@ final class Benches {
                     "how long a small program is frozen in its first move and in later moves",
                     NodeBenches::smallMove),
             new NamedBench("at-home", "speed of a program at home, with and without Fulcrum", NodeBenches::atHome),
-            new NamedBench("calls", "forwarded system calls, compared with a TCP round trip", NodeBenches::calls),
+            new NamedBench(
+                    "calls",
+                    "forwarded system calls, compared with a TCP round trip",
+                    nodes -> nodes.calls().alone()),
             new NamedBench(
                     "away",
                     "a program on another node: file reads, computing speed, and the data of a second move",
@@ -27,7 +30,18 @@ final class Benches {
                     "big-move",
                     "the move of 1 GiB, compared with one TCP stream into fresh memory",
                     NodeBenches::bigMove),
-            new NamedBench("dicom", "latency and bandwidth between two moved ranks", NodeBenches::dicom),
+            new NamedBench("dicom", "latency and bandwidth between two moved ranks", NodeBenches::dicom));
+
+    /** Benches that have their own result files. */
+    static final List<NamedBench> WITH_OWN_FILES = List.of(
+            new NamedBench(
+                    "calls-loaded",
+                    "processor time of forwarded calls, also with busy processors and with 64 guests",
+                    nodes -> nodes.calls().loaded()),
+            new NamedBench(
+                    "import",
+                    "a Python program that imports NumPy and SciPy on another node",
+                    nodes -> nodes.calls().imports()),
             new NamedBench(
                     "join",
                     "time until a new node has work (paper, section 1)",
@@ -39,10 +53,7 @@ final class Benches {
             new NamedBench(
                     "pressure",
                     "a job that needs more memory than its node has (paper, section 4.5)",
-                    nodes -> ClusterBenches.pressure(nodes.effort())));
-
-    /** Benches that have their own result files. */
-    static final List<NamedBench> WITH_OWN_FILES = List.of(
+                    nodes -> ClusterBenches.pressure(nodes.effort())),
             new NamedBench("commands", "time of the installed commands", nodes -> CommandBench.measure()),
             new NamedBench(
                     "full",

@@ -17,13 +17,11 @@ import org.fulcrum.lab.Lab;
  * Not thread-safe.
  */
 final class NodeBenches {
-    private static final String HOME = "n1";
-    private static final String TARGET = "n2";
+    static final String HOME = "n1";
+    static final String TARGET = "n2";
     private static final int SMALL_BYTES = 65536;
     private static final int BLOCK_BYTES = 65536;
-    private static final double MAX_RATIO_BORROWED = 1.5;
-    private static final double MAX_RATIO_INJECTED = 2.5;
-    private static final int PING_PORT = 6000;
+
     private static final int STREAM_PORT = 6100;
     private static final int BLOCKS_PORT = 6200;
     private static final long RAW_BYTES = 128L << 20;
@@ -70,7 +68,8 @@ final class NodeBenches {
         return List.of(
                 Measurement.withoutBaseline(
                         "node at rest, resident", "MB", new Samples(runtime.residentBytes() / 1e6), Goal.atMost(150)),
-                Measurement.withoutBaseline("node at rest, CPU", "% of a core", new Samples(percent), Goal.atMost(1)));
+                Measurement.withoutBaseline(
+                        "node at rest, CPU", "% of a core", new Samples(percent), Goal.atMost(0.5)));
     }
 
     /**
@@ -140,42 +139,9 @@ final class NodeBenches {
         }
     }
 
-    /** Compares forwarded system calls with a TCP round trip between the same two nodes. */
-    List<Measurement> calls() throws IOException, InterruptedException {
-        return List.of(
-                calls("forwarded read of a file", "read-file", MAX_RATIO_BORROWED),
-                calls("forwarded read of a pipe", "read-pipe", MAX_RATIO_BORROWED),
-                calls("forwarded write to a pipe", "write-pipe", MAX_RATIO_BORROWED),
-                calls("forwarded poll of a pipe", "poll-pipe", MAX_RATIO_BORROWED),
-                calls("poll that finds nothing", "poll-nothing", MAX_RATIO_BORROWED),
-                calls("forwarded getppid", "getppid", MAX_RATIO_INJECTED),
-                calls("forwarded umask", "umask", MAX_RATIO_INJECTED));
-    }
-
-    private Measurement calls(String name, String call, double maxRatio) throws IOException, InterruptedException {
-        double[] forwarded = new double[effort.batches()];
-        double[] roundTrip = new double[effort.batches()];
-        try (Probe echo = Probe.unmanaged(lab, TARGET, "echo " + targetAddress + " " + PING_PORT);
-                Probe away = Probe.managed(lab, HOME, "call " + call + " /etc/hostname")) {
-            echo.line();
-            away.line();
-            away.move(TARGET);
-            try (Probe ping = Probe.unmanaged(lab, HOME, "ping " + targetAddress + " " + PING_PORT)) {
-                ping.line();
-                // the first two pairs do not count: caches and compilers warm up
-                for (int i = -2; i < forwarded.length; i++) {
-                    double forwardedMicros = away.batch() / 1000;
-                    double roundTripMicros = ping.batch() / 1000;
-                    turn.pass();
-                    if (i >= 0) {
-                        forwarded[i] = forwardedMicros;
-                        roundTrip[i] = roundTripMicros;
-                    }
-                }
-            }
-        }
-        return Measurement.withBaseline(
-                name, "µs", forwarded, "TCP round trip of 64 B", roundTrip, Goal.atMost(maxRatio));
+    /** Returns the benches of forwarded calls in this lab. */
+    CallBenches calls() {
+        return new CallBenches(lab, effort, turn, targetAddress);
     }
 
     /**

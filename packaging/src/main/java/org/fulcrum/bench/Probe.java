@@ -17,10 +17,10 @@ final class Probe implements AutoCloseable {
     private final BufferedReader lines;
     private final BufferedWriter input;
 
-    private Probe(Lab lab, String node, String runner, String arguments) throws IOException {
+    private Probe(Lab lab, String node, String command) throws IOException {
         this.lab = lab;
         this.node = node;
-        Process process = lab.startCommand(node, "sh", "-c", "echo $$; exec " + runner + " probe " + arguments);
+        Process process = lab.startCommand(node, "sh", "-c", "echo $$; exec " + command);
         lines = process.inputReader();
         input = process.outputWriter();
         pid = Integer.parseInt(line());
@@ -28,12 +28,17 @@ final class Probe implements AutoCloseable {
 
     /** Starts a probe program that Fulcrum manages. */
     static Probe managed(Lab lab, String node, String arguments) throws IOException {
-        return new Probe(lab, node, "fulcrum-run --", arguments);
+        return new Probe(lab, node, "fulcrum-run -- probe " + arguments);
+    }
+
+    /** Starts another program that reads and prints lines as the probe program does. */
+    static Probe ofCommand(Lab lab, String node, String command) throws IOException {
+        return new Probe(lab, node, command);
     }
 
     /** Starts a probe program without Fulcrum. */
     static Probe unmanaged(Lab lab, String node, String arguments) throws IOException {
-        return new Probe(lab, node, "", arguments);
+        return new Probe(lab, node, "probe " + arguments);
     }
 
     /** Copies the probe program to a directory that all nodes of a lab can read. */
@@ -71,9 +76,14 @@ final class Probe implements AutoCloseable {
 
     /** Lets the program measure one batch. Returns the result, which the program prints. */
     double batch() throws IOException {
+        startBatch();
+        return number();
+    }
+
+    /** Lets the program begin a batch. {@link #number} waits for the result. */
+    void startBatch() throws IOException {
         input.newLine();
         input.flush();
-        return number();
     }
 
     /** Moves the program to another node. */

@@ -53,6 +53,7 @@ public final class Programs {
             "clocks",
             "aliases",
             "spends",
+            "reader",
             "ticks");
 
     /** The JDK that runs this class. The default Java of a machine may be another version without a compiler. */
@@ -89,6 +90,7 @@ public final class Programs {
             new Program("ipc-calls", "$UNTIL | $START ../ipccalls 70", Start.ADOPT),
             new Program("edge-calls", "$UNTIL | $START ../edgecalls 40", Start.RUN),
             new Program("event-loops", "$UNTIL | $START ../eventloops 30", Start.RUN),
+            new Program("reader", "$UNTIL | $START ../reader 900", Start.RUN),
             new Program("family", "$UNTIL | $START ../family 30", Start.RUN),
             new Program("threads", "$UNTIL | $START ../threads", Start.ADOPT),
             new Program("reserve", "$UNTIL | $START ../reserve", Start.RUN),

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /**
  * Runs a Python script on n1 that orders its own moves with {@code move(node)}, and checks itself with {@code assert}.
  * {@code blockers(node)} returns the texts of a refusal, and {@code homecoming_cause()} why the script came home. The
- * script also has {@code libc} and common modules.
+ * script also has {@code forwarded_calls()}, {@code libc} and common modules.
  */
 public final class SelfMovingScript {
     private static final String MOVE = "move ";
@@ -29,6 +29,8 @@ public final class SelfMovingScript {
                 return move(node, "explain").split("|")[:-1]
             def homecoming_cause():
                 return move("-", "cause")
+            def forwarded_calls():
+                return int(move("-", "calls"))
             def until(condition):
                 deadline = time.monotonic() + 30
                 while not condition():
@@ -66,7 +68,7 @@ public final class SelfMovingScript {
                     JsonObject result = LabNode.of(lab, "n1").migrateWhenReady(Integer.parseInt(words[1]), words[2]);
                     assertEquals("moved", result.get("outcome").getAsString(), result::toString);
                     program.outputWriter().append('\n').flush();
-                } else if (line.startsWith("explain ") || line.startsWith("cause ")) {
+                } else if (line.startsWith("explain ") || line.startsWith("cause ") || line.startsWith("calls ")) {
                     program.outputWriter()
                             .append(describe(LabNode.of(lab, "n1"), line.split(" ", -1)))
                             .append('\n')
@@ -84,12 +86,13 @@ public final class SelfMovingScript {
 
     private static String describe(LabNode home, String[] request) {
         int pid = Integer.parseInt(request[1]);
-        if (request[0].equals("cause")) {
+        if (!request[0].equals("explain")) {
+            String key = request[0].equals("cause") ? "lastHomecomingCause" : "forwardedCalls";
             return home.processes().stream()
                     .filter(p -> p.get("pid").getAsInt() == pid
-                            && p.has("lastHomecomingCause")
-                            && !p.get("lastHomecomingCause").isJsonNull())
-                    .map(p -> p.get("lastHomecomingCause").getAsString())
+                            && p.has(key)
+                            && !p.get(key).isJsonNull())
+                    .map(p -> p.get(key).getAsString())
                     .collect(Collectors.joining());
         }
         return home.explain(pid, request[2]).getAsJsonArray("reasons").asList().stream()

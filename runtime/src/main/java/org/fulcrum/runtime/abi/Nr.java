@@ -397,6 +397,9 @@ public final class Nr {
     /** process_vm_writev(2). */
     public static final int PROCESS_VM_WRITEV = 311;
 
+    /** kcmp(2). */
+    public static final int KCMP = 312;
+
     /** sched_setattr(2). */
     public static final int SCHED_SETATTR = 314;
 

@@ -18,6 +18,8 @@ import java.util.Locale;
  * @param interruptedResult result of a call that is interrupted without effect: a restart code or errno, as a positive
  *     number
  * @param reason reason for this rule, as a phrase
+ * @param hostHandlers handlers that get the call and its result on the host, in this order
+ * @param homeHandlers handlers that get the forwarded call on the home node, in this order
  */
 public record SyscallRule(
         int nr,
@@ -27,10 +29,14 @@ public record SyscallRule(
         int selectorArgument,
         int threadArgument,
         int interruptedResult,
-        String reason) {
-    /** Copies the list. */
+        String reason,
+        List<HostHandler> hostHandlers,
+        List<HomeHandler> homeHandlers) {
+    /** Copies the lists. */
     public SyscallRule {
         arguments = List.copyOf(arguments);
+        hostHandlers = List.copyOf(hostHandlers);
+        homeHandlers = List.copyOf(homeHandlers);
     }
 
     /** Class of a system call, by the place where the call is executed. */

@@ -22,22 +22,31 @@ import org.fulcrum.runtime.abi.SyscallRule.Shape;
  */
 public final class SyscallTable {
     private static final String RESOURCE = "syscalls.table";
+    private static final String HOST_LINE = "@host ";
+    private static final String HOME_LINE = "@home ";
     private static final SyscallTable BUILT_IN = load();
 
     private final List<SyscallRule> lines = new ArrayList<>();
     private final Map<Integer, SyscallRule> rules = new HashMap<>();
     private final Map<Integer, Map<Integer, SyscallRule>> selections = new HashMap<>();
 
+    private final HandlerLines<HostHandler> hostHandlers;
+    private final HandlerLines<HomeHandler> homeHandlers;
+
     private SyscallTable(List<String> lines) {
+        hostHandlers = new HandlerLines<>(HOST_LINE, HostHandler.class, lines);
+        homeHandlers = new HandlerLines<>(HOME_LINE, HomeHandler.class, lines);
         Heading heading = new Heading("", "");
         for (String line : lines) {
             String text = line.contains("#") ? line.substring(0, line.indexOf('#')) : line;
             if (text.startsWith("=")) {
                 heading = Heading.parse(text);
-            } else if (!text.isBlank()) {
+            } else if (!text.isBlank() && !text.startsWith(HOST_LINE) && !text.startsWith(HOME_LINE)) {
                 add(text, heading);
             }
         }
+        hostHandlers.requireKnownCalls();
+        homeHandlers.requireKnownCalls();
     }
 
     /** Heading of a group of calls in the syscall table, with their class and the reason for it. */
@@ -101,7 +110,16 @@ public final class SyscallTable {
 
     private static SyscallRule homecomingRule(int nr) {
         return new SyscallRule(
-                nr, "syscall " + nr, Kind.HOME, List.of(), -1, -1, Errno.ERESTARTNOINTR, "newer than the table");
+                nr,
+                "syscall " + nr,
+                Kind.HOME,
+                List.of(),
+                -1,
+                -1,
+                Errno.ERESTARTNOINTR,
+                "newer than the table",
+                List.of(),
+                List.of());
     }
 
     private static SyscallTable load() {
@@ -136,7 +154,7 @@ public final class SyscallTable {
         }
     }
 
-    private static SyscallRule rule(int nr, String[] words, String reason) {
+    private SyscallRule rule(int nr, String[] words, String reason) {
         Kind kind = Kind.of(words[2]);
         List<Argument> arguments = new ArrayList<>();
         int selectorArgument = -1;
@@ -155,7 +173,16 @@ public final class SyscallTable {
             }
         }
         return new SyscallRule(
-                nr, words[1], kind, arguments, selectorArgument, threadArgument, interruptedResult, reason);
+                nr,
+                words[1],
+                kind,
+                arguments,
+                selectorArgument,
+                threadArgument,
+                interruptedResult,
+                reason,
+                hostHandlers.of(words[1], words[2]),
+                homeHandlers.of(words[1], words[2]));
     }
 
     private static int interrupted(String word) {

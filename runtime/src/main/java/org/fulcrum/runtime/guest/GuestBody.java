@@ -87,9 +87,6 @@ public final class GuestBody implements LinkedBody {
 
     @Override
     public void handleFrame(FrameStream stream, long connectionNumber) throws IOException {
-        if (!residency.acceptsOrdersFrom(connectionNumber)) {
-            return;
-        }
         CommandQueue.HomeCommand command = new CommandQueue.HomeCommand(stream, stream.sequence());
         switch (stream.type()) {
             case Frames.PREPARE -> construction.prepare(command, Wire.prepare(stream.reader()));
@@ -258,7 +255,7 @@ public final class GuestBody implements LinkedBody {
         NotificationLoop calls = loop;
         if (cleansUp && calls != null) {
             calls.shrinkBuffers();
-            home.reader().shrinkBuffers();
+            home.shrinkBuffers();
         }
     }
 

@@ -32,6 +32,7 @@ final class BorrowedCalls implements AutoCloseable {
     private final BorrowedDescriptors descriptors;
     private final ResultWriter results;
     private final LargeReads largeReads;
+    private final ReadAhead readAhead;
     private final FigureReads figureReads;
     private final SpecialFiles specialFiles;
     private boolean mayWrite;
@@ -43,7 +44,8 @@ final class BorrowedCalls implements AutoCloseable {
      * @param fileSizeLimit the deputy's RLIMIT_FSIZE, or -1 if there is none; with a limit, the deputy itself must
      *     write
      */
-    BorrowedCalls(BorrowedDescriptors descriptors, ResultWriter results, long fileSizeLimit) {
+    BorrowedCalls(BorrowedDescriptors descriptors, ResultWriter results, ReadAhead readAhead, long fileSizeLimit) {
+        this.readAhead = readAhead;
         this.descriptors = descriptors;
         this.results = results;
         mayWrite = fileSizeLimit == RLIMIT_FSIZE_UNLIMITED;
@@ -109,8 +111,11 @@ final class BorrowedCalls implements AutoCloseable {
             return false;
         }
         int length = call.length(0);
-        results.begin(call, position(b, call));
-        if (b.type() == BorrowedDescriptors.Type.REGULAR_FILE && largeReads.read(call, b.fd())) {
+        long position = position(b, call);
+        results.begin(call, position);
+        boolean isFile = b.type() == BorrowedDescriptors.Type.REGULAR_FILE;
+        int aheadBytes = isFile && position >= 0 ? readAhead.plan(call, position) : 0;
+        if (isFile && aheadBytes == 0 && largeReads.read(call, b.fd())) {
             return true;
         }
         long to = results.addOut(length);
@@ -118,6 +123,9 @@ final class BorrowedCalls implements AutoCloseable {
         if (got == -Errno.EAGAIN || got == -Errno.EOPNOTSUPP || got == -Errno.EINTR) {
             results.abandon();
             return false;
+        }
+        if (aheadBytes > 0 && got == length) {
+            readAhead.send(call, b.fd(), aheadBytes);
         }
         sendRead(call, b, got);
         return true;

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.home;
 
-import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
 
@@ -183,28 +182,14 @@ final class BorrowedDescriptors implements AutoCloseable {
         };
     }
 
-    /** Returns whether a call changes which files descriptor numbers refer to. */
-    static boolean changedBy(int nr) {
-        return nr == Nr.CLOSE || nr == Nr.DUP2 || nr == Nr.DUP3 || nr == Nr.CLOSE_RANGE;
-    }
-
-    /** Closes the copies of all descriptors that a call closes or replaces. Must run before the call. */
+    /** Closes the copies of all descriptors that a call closes, replaces or changes. Must run before the call. */
     void dropChanged(int nr, long[] arguments) {
         switch (nr) {
             case Nr.CLOSE -> drop((int) arguments[0]);
             case Nr.DUP2, Nr.DUP3 -> drop((int) arguments[1]);
-            case Nr.CLOSE_RANGE -> close();
+            // F_SETFL changes an open file. This runtime does not know which descriptors refer to the same one.
+            case Nr.CLOSE_RANGE, Nr.FCNTL -> close();
             default -> {}
-        }
-    }
-
-    /**
-     * Closes all copies if a call sets the flags of an open file. Other descriptors may refer to the same open file,
-     * and this runtime does not know which.
-     */
-    void dropForFlags(int nr, long[] arguments) {
-        if (nr == Nr.FCNTL && (int) arguments[1] == F_SETFL) {
-            close();
         }
     }
 

@@ -32,11 +32,6 @@ final class BorrowedPolls {
         this.readiness = readiness;
     }
 
-    /** Returns whether this class can execute a call. */
-    static boolean canExecute(CallRequest call) {
-        return call.nr() == Nr.POLL || call.nr() == Nr.EPOLL_WAIT || call.nr() == Nr.EPOLL_PWAIT;
-    }
-
     /** Executes a call and sends its result. Returns false if the mirror must execute the call. */
     boolean execute(CallRequest call) throws IOException {
         if (call.bufferCount() != 1) {

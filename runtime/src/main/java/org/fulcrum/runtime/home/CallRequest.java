@@ -5,13 +5,13 @@ import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.EOFException;
 import java.io.IOException;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.net.ReceivedFrame;
 import org.fulcrum.runtime.platform.CallLayout;
 
 /** A forwarded call that arrived from the host. Its bytes are valid only until the stream receives the next frame. */
 final class CallRequest {
 
-    private final FrameStream stream;
+    private final ReceivedFrame frame;
     private final long sequence;
     private final int tid;
     private final int nr;
@@ -30,15 +30,15 @@ final class CallRequest {
      * @param maxBytes maximum total size of all buffers, in bytes
      * @throws IOException if the lengths do not match the size of the frame
      */
-    CallRequest(FrameStream stream, long maxBytes) throws IOException {
-        this.stream = stream;
-        sequence = stream.sequence();
-        long head = stream.payloadLong(CallLayout.TID);
+    CallRequest(ReceivedFrame frame, long maxBytes) throws IOException {
+        this.frame = frame;
+        sequence = frame.sequence();
+        long head = frame.payloadLong(CallLayout.TID);
         tid = (int) head;
         bufferCount = (int) (head >>> 32);
-        nr = (int) stream.payloadLong(CallLayout.NR);
+        nr = (int) frame.payloadLong(CallLayout.NR);
         for (int i = 0; i < arguments.length; i++) {
-            arguments[i] = stream.payloadLong(CallLayout.ARGUMENTS + 8 * i);
+            arguments[i] = frame.payloadLong(CallLayout.ARGUMENTS + 8 * i);
         }
         if (bufferCount < 0 || bufferCount > CallLayout.MAX_BUFFERS) {
             throw new IOException(
@@ -58,11 +58,11 @@ final class CallRequest {
         long total = 0;
         for (int i = 0; i < bufferCount; i++) {
             int offset = CallLayout.BUFFERS + CallLayout.BUFFER_BYTES * i;
-            long firstWord = stream.payloadLong(offset);
+            long firstWord = frame.payloadLong(offset);
             argumentOf[i] = (int) (firstWord & 0xffff);
             flags[i] = (int) (firstWord >>> 16 & 0xffff);
             unit[i] = (int) (firstWord >>> 32);
-            long lastWord = stream.payloadLong(offset + 8);
+            long lastWord = frame.payloadLong(offset + 8);
             length[i] = (int) lastWord;
             pointerOffsets[i] = (int) (lastWord >>> 32);
             total += length[i] < 0 ? Long.MAX_VALUE >> 8 : CallLayout.padded(length[i]) + 64;
@@ -77,11 +77,11 @@ final class CallRequest {
                 throw new IOException("the host sent a call whose buffers need more than " + maxBytes + " bytes");
             }
             if (isInput(i)) {
-                inputAddress[i] = stream.payloadAddress() + from;
+                inputAddress[i] = frame.payloadAddress() + from;
                 from += CallLayout.padded(length[i]);
             }
         }
-        if (from > stream.length()) {
+        if (from > frame.length()) {
             throw new EOFException("the host sent a call whose buffers are longer than its frame");
         }
     }

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.HomeHandler;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.Mirrors.Mirror;
-import org.fulcrum.runtime.linux.deputy.SettingsWatch;
-import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.net.CallChannel;
+import org.fulcrum.runtime.linux.net.ReceivedFrame;
 import org.fulcrum.runtime.linux.sys.Epoll;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.BodyLayout;
@@ -25,59 +27,56 @@ final class CallService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CallService.class);
     private static final int SMALL_FRAME_BYTES = 4096;
 
+    private final DeputyState state;
     private final Deputy deputy;
-    private final FrameStream stream;
-    private final BorrowedDescriptors borrowedDescriptors;
-    private final RuntimeDescriptors ownDescriptors;
+    private final CallChannel channel;
+
+    private final RuntimeDescriptors runtimeDescriptors;
     private final Epoll epoll;
     private final AtomicLong calls;
     private final ResultWriter results;
     private final MirrorCalls mirrorCalls;
     private final BorrowedCalls borrowedCalls;
     private final BorrowedPolls borrowedPolls;
-    private final Readiness readiness;
-    private final SignalfdSignals signalfdSignals;
+    private final ReadAhead readAhead;
     private final MappedFiles mappedFiles;
-    private final SettingsWatch settings;
+
     private long fileSizeLimit;
     private boolean refusalLogged;
 
     /**
      * Creates the service for one stream.
      *
-     * @param files identifies and protects the files that the program maps
-     * @param settings receives the program's own changes to its limits and threads
      * @param epoll waits for the results of mirrors
      * @param calls counts the executed calls
      * @param fileSizeLimit the deputy's RLIMIT_FSIZE, or -1 if there is none
      */
-    CallService(
-            Deputy deputy,
-            FrameStream stream,
-            ResultStore store,
-            BorrowedDescriptors borrowedDescriptors,
-            Readiness readiness,
-            SignalfdSignals signalfdSignals,
-            FileServices files,
-            SettingsWatch settings,
-            Epoll epoll,
-            AtomicLong calls,
-            long fileSizeLimit) {
-        this.deputy = deputy;
-        this.stream = stream;
-        this.borrowedDescriptors = borrowedDescriptors;
-        this.readiness = readiness;
-        this.signalfdSignals = signalfdSignals;
-        this.settings = settings;
+    CallService(DeputyState state, CallChannel channel, Epoll epoll, AtomicLong calls, long fileSizeLimit) {
+        this.state = state;
+        this.channel = channel;
         this.epoll = epoll;
         this.calls = calls;
         this.fileSizeLimit = fileSizeLimit;
-        ownDescriptors = new RuntimeDescriptors(deputy);
-        results = new ResultWriter(stream, deputy.mirrors(), store, readiness, signalfdSignals);
-        mappedFiles = new MappedFiles(deputy.mirrors(), files, results);
-        mirrorCalls = new MirrorCalls(deputy.mirrors(), results, settings);
-        borrowedCalls = new BorrowedCalls(borrowedDescriptors, results, fileSizeLimit);
-        borrowedPolls = new BorrowedPolls(borrowedDescriptors, results, readiness);
+        deputy = state.deputy();
+        runtimeDescriptors = new RuntimeDescriptors(deputy);
+        results = new ResultWriter(channel, state);
+        mappedFiles = new MappedFiles(deputy.mirrors(), state.files(), results);
+        mirrorCalls = new MirrorCalls(state, results);
+        readAhead = new ReadAhead(channel, state, mirrorCalls::onlyWait);
+        borrowedCalls = new BorrowedCalls(state.descriptors(), results, readAhead, fileSizeLimit);
+        borrowedPolls = new BorrowedPolls(state.descriptors(), results, state.readiness());
+    }
+
+    /** Handles the host's report of bytes that the program has taken from those that were read ahead. */
+    void advanceOffset(ReceivedFrame report) throws IOException {
+        readAhead.advanceOffset(report);
+    }
+
+    /** Frees the memory that large calls have needed. */
+    void shrinkBuffers() {
+        mirrorCalls.shrinkBuffers();
+        readAhead.shrinkBuffers();
+        state.store().shrink();
     }
 
     /** Informs the host if polls that found nothing ready may now have a result. */
@@ -110,8 +109,6 @@ final class CallService implements AutoCloseable {
         }
         calls.incrementAndGet();
         switch (call.nr()) {
-            case Nr.EXIT -> exitThread(call);
-            case Nr.EXIT_GROUP -> endDeputy((int) call.argument(0));
             case CallLayout.CREATE_FILE -> {
                 if (results.stateOf(call) == ResultStore.CallState.DONE) {
                     results.repeat(call);
@@ -128,33 +125,66 @@ final class CallService implements AutoCloseable {
             }
             case CallLayout.MAP_FILE -> mappedFiles.map(call);
             case CallLayout.READ_MAPPING -> mappedFiles.readPart(call);
-            default -> {
-                if (deputy.mirrors().of(call.tid()) == null) {
-                    // This thread does not exist, so there is also no memory for the buffers of its call.
-                    results.send(call, -Errno.ESRCH);
-                    return;
-                }
-                if (ownDescriptors.mustRefuse(call)) {
-                    results.send(call, -Errno.EBADF);
-                    return;
-                }
-                signalfdSignals.beforeCall(call, stream);
-                if (BorrowedDescriptors.changedBy(call.nr()) || SignalfdSignals.changedBy(call.nr())) {
-                    readiness.beginChange(call.sequence());
-                    borrowedDescriptors.dropChanged(call.nr(), call.arguments());
-                }
-                borrowedDescriptors.dropForFlags(call.nr(), call.arguments());
-                if (call.nr() == Nr.CLOSE_RANGE) {
-                    results.send(call, ownDescriptors.closeRange(call));
-                    return;
-                }
+            default -> execute(call);
+        }
+    }
+
+    private void execute(CallRequest call) throws IOException {
+        for (HomeHandler handler :
+                SyscallTable.builtIn().rule(call.nr(), call.arguments()).homeHandlers()) {
+            if (passTo(handler, call)) {
+                return;
+            }
+        }
+        mirrorCalls.start(call);
+    }
+
+    /** Passes a call to a handler. Returns true if the handler has answered the call, or has arranged its answer. */
+    private boolean passTo(HomeHandler handler, CallRequest call) throws IOException {
+        return switch (handler) {
+            case EXIT -> {
+                exit(call);
+                yield true;
+            }
+            case THREADS -> deputy.mirrors().of(call.tid()) == null && answer(call, -Errno.ESRCH);
+            case HIDING -> runtimeDescriptors.mustRefuse(call) && answer(call, -Errno.EBADF);
+            case SIGNALFD -> {
+                state.signalfdSignals().beforeCall(call, channel);
+                yield false;
+            }
+            case DESCRIPTORS -> {
+                state.readiness().beginChange(call.sequence());
+                state.descriptors().dropChanged(call.nr(), call.arguments());
+                yield false;
+            }
+            case OFFSETS -> {
+                state.privateOffsets().beforeCall(call);
+                yield false;
+            }
+            case CLOSE_RANGE -> answer(call, runtimeDescriptors.closeRange(call));
+            case FILE_SIZE -> {
                 if (BorrowedCalls.limitsFileSize(call)) {
                     fileSizeLimit = 0;
                     borrowedCalls.disableWrites();
                 }
-                execute(call);
+                yield false;
             }
-        }
+            case REPEATS -> mirrorCalls.executing(call) || completeRepeated(call);
+            // The result for a signalfd depends on the calling thread, so its mirror must poll.
+            case POLLS -> !state.signalfdSignals().hasSignalfd() && borrowedPolls.execute(call);
+            case TRANSFERS -> {
+                long written = borrowedCalls.execute(call);
+                if (written != BorrowedCalls.ANSWERED) {
+                    mirrorCalls.start(call, written);
+                }
+                yield true;
+            }
+        };
+    }
+
+    private boolean answer(CallRequest call, long result) throws IOException {
+        results.send(call, result);
+        return true;
     }
 
     private void refuse(CallRequest call) throws IOException {
@@ -169,10 +199,8 @@ final class CallService implements AutoCloseable {
         results.send(call, -Errno.EPERM);
     }
 
-    private void execute(CallRequest call) throws IOException {
-        if (mirrorCalls.executing(call)) {
-            return; // the host repeated the call after a reconnect
-        }
+    /** Completes a call that the host repeats after a reconnect. Returns false if the call is new. */
+    private boolean completeRepeated(CallRequest call) throws IOException {
         switch (results.stateOf(call)) {
             case DONE -> results.repeat(call);
             case DONE_IN_FILE -> borrowedCalls.repeatRead(call);
@@ -185,26 +213,14 @@ final class CallService implements AutoCloseable {
                 }
             }
             case NEW -> {
-                if (mirrorCalls.answerFinished(call, 0)) {
-                    return; // an earlier runtime had passed the call to the mirror
-                }
-                if (BorrowedPolls.canExecute(call)) {
-                    // The result for a signalfd depends on the calling thread, so its mirror must poll.
-                    if (signalfdSignals.hasSignalfd() || !borrowedPolls.execute(call)) {
-                        mirrorCalls.start(call);
-                    }
-                    return;
-                }
-                long written = borrowedCalls.execute(call);
-                if (written != BorrowedCalls.ANSWERED) {
-                    mirrorCalls.start(call, written);
-                }
+                return mirrorCalls.answerFinished(call, 0); // an earlier runtime may have passed the call to the mirror
             }
         }
+        return true;
     }
 
-    private void exitThread(CallRequest call) throws IOException {
-        if (deputy.mirrors().all().size() == 1) {
+    private void exit(CallRequest call) throws IOException {
+        if (call.nr() == Nr.EXIT_GROUP || deputy.mirrors().all().size() == 1) {
             endDeputy((int) call.argument(0)); // the signal listener alone must not keep the process alive
             return;
         }
@@ -223,7 +239,7 @@ final class CallService implements AutoCloseable {
     /** Ends a mirror. */
     void endMirror(Mirror mirror, int code) {
         epoll.remove(mirror.socket());
-        settings.removeThread(mirror.tid());
+        state.settings().removeThread(mirror.tid());
         deputy.mirrors().end(mirror, code);
     }
 
@@ -248,10 +264,10 @@ final class CallService implements AutoCloseable {
             Mirror made = deputy.mirrors().of((int) tid);
             if (made != null) {
                 epoll.add(made.socket());
-                settings.addThread(made.tid(), made.localTid(), parent);
+                state.settings().addThread(made.tid(), made.localTid(), parent);
             }
         }
         FrameWriter writer = new FrameWriter(SMALL_FRAME_BYTES);
-        stream.send(Frames.MIRROR, parent, writer.putLong(tid).payload());
+        channel.send(Frames.MIRROR, parent, writer.putLong(tid).payload());
     }
 }

@@ -65,12 +65,9 @@ public final class DeputyLoop {
     private final Epoll epoll = new Epoll();
     private final SpinBudget spin = new SpinBudget();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final BorrowedDescriptors borrowedDescriptors;
-    private final Readiness readiness = new Readiness();
+    private final DeputyState state;
+    private final Readiness readiness;
     private final SignalfdSignals signalfdSignals;
-    private final ResultStore store;
-    private final FileServices files;
-    private final SettingsWatch settings;
     private final SignalRelay signalRelay;
     private final Thread thread;
     private volatile Link link;
@@ -102,13 +99,11 @@ public final class DeputyLoop {
             ResultStore store,
             FileServices files,
             SettingsWatch settings) {
-        this.settings = settings;
         this.deputy = deputy;
-        this.store = store;
-        this.files = files;
         this.calls = calls;
-        borrowedDescriptors = new BorrowedDescriptors(deputy.pidfd(), deputy.mirrors());
-        signalfdSignals = new SignalfdSignals(deputy, readiness, signalMasks);
+        state = DeputyState.of(deputy, signalMasks, store, files, settings);
+        readiness = state.readiness();
+        signalfdSignals = state.signalfdSignals();
         link = link(stream, listener, fileSizeLimit);
         epoll.add(stream.socket().fd());
         signalRelay = new SignalRelay(deputy, epoll);
@@ -131,21 +126,7 @@ public final class DeputyLoop {
     }
 
     private Link link(FrameStream stream, Listener listener, long fileSizeLimit) {
-        return new Link(
-                stream,
-                listener,
-                new CallService(
-                        deputy,
-                        stream,
-                        store,
-                        borrowedDescriptors,
-                        readiness,
-                        signalfdSignals,
-                        files,
-                        settings,
-                        epoll,
-                        calls,
-                        fileSizeLimit));
+        return new Link(stream, listener, new CallService(state, stream, epoll, calls, fileSizeLimit));
     }
 
     /**
@@ -232,8 +213,7 @@ public final class DeputyLoop {
             callsAtShrink = count;
             tasks.add(() -> {
                 link.stream().shrinkBuffers();
-                link.service().mirrorCalls().shrinkBuffers();
-                store.shrink();
+                link.service().shrinkBuffers();
             });
             epoll.wake();
         }
@@ -277,11 +257,8 @@ public final class DeputyLoop {
             }
         } finally {
             link.service().close();
-            borrowedDescriptors.close();
-            signalfdSignals.close();
-            readiness.close();
+            state.close();
             epoll.close();
-            store.close();
         }
     }
 
@@ -368,7 +345,8 @@ public final class DeputyLoop {
         long deadline = System.nanoTime() + SIGNALS_TIMEOUT_NANOS;
         boolean more = true;
         while (more && signalRelay.isListening() && System.nanoTime() - deadline < 0) {
-            boolean coming = !signalfdSignals.isListenerAsleep() && (signalfdSignals.isSignalComing() || signalRelay.hasNext());
+            boolean coming =
+                    !signalfdSignals.isListenerAsleep() && (signalfdSignals.isSignalComing() || signalRelay.hasNext());
             more = relaySignal() || coming;
         }
     }
@@ -404,6 +382,7 @@ public final class DeputyLoop {
         FrameStream stream = link.stream();
         switch (stream.type()) {
             case Frames.CALL -> link.service().handle(new CallRequest(stream, MAX_CALL_BYTES));
+            case Frames.FILE_OFFSET -> link.service().advanceOffset(stream);
             case Frames.CANCEL -> link.service().mirrorCalls().cancel((int) stream.sequence());
             case Frames.SIGNAL_QUEUED -> signalRelay.confirm(stream.sequence());
             case Frames.WANTED -> signalfdSignals.leaveToListener(stream.payloadLong(0));

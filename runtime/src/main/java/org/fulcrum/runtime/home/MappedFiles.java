@@ -59,7 +59,7 @@ final class MappedFiles {
         }
         arguments[3] = arguments[3] & ~(LOADING_FLAGS | MAP_FIXED_NOREPLACE) | MAP_FIXED;
         long mapped = mirrors.call(mirror, Nr.MMAP, arguments);
-        Optional<Vma> mapping = Kernel.failed(mapped) ? Optional.empty() : mappingAt(mapped);
+        Optional<Vma> mapping = Kernel.failed(mapped) ? Optional.empty() : ProcFs.mappingAt(mirrors.pid(), mapped);
         List<FileIdentity> file = MissingFiles.identities(mapping.stream().toList(), files.hashes());
         if (file.isEmpty() || !worksAway(mapping.orElseThrow(), call)) {
             results.send(call, Math.min(0, mapped));
@@ -123,7 +123,8 @@ final class MappedFiles {
         long address = call.argument(0);
         long offset = call.argument(2);
         if (call.argument(3) != 0) {
-            mappingAt(address).ifPresent(mapping -> files.hashes().requestHash(mapping.path()));
+            ProcFs.mappingAt(mirrors.pid(), address)
+                    .ifPresent(mapping -> files.hashes().requestHash(mapping.path()));
         }
         long available = Math.min(call.argument(1), descriptor(call).toFile().length() - call.argument(5));
         if (mirrors.of(call.tid()) == null || available <= 0 || isWritable(descriptor(call))) {
@@ -137,11 +138,5 @@ final class MappedFiles {
         } else {
             results.send(call, -Errno.ENOSYS);
         }
-    }
-
-    private Optional<Vma> mappingAt(long address) throws IOException {
-        return ProcFs.mappings(mirrors.pid()).stream()
-                .filter(v -> v.overlaps(address, address + 1))
-                .findFirst();
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Set;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -34,9 +35,23 @@ final class MirrorCalls {
     private static final int IPC_STAT = 2;
     private static final int SEM_NSEMS = 80; // offset in struct semid64_ds
 
+    private static final Set<Integer> WAITS = Set.of(
+            Nr.POLL,
+            Nr.PPOLL,
+            Nr.SELECT,
+            Nr.PSELECT6,
+            Nr.EPOLL_WAIT,
+            Nr.EPOLL_PWAIT,
+            Nr.ACCEPT,
+            Nr.ACCEPT4,
+            Nr.RECVFROM,
+            Nr.WAIT4,
+            Nr.WAITID);
+
     private final Mirrors mirrors;
     private final ResultWriter results;
     private final SettingsWatch settings;
+    private final PrivateOffsets privateOffsets;
     private final Map<Integer, MirrorCall> callsByTid = new HashMap<>();
     private final Map<Integer, MirrorCall> callsBySocket = new HashMap<>();
     private final NativeMemory word = new NativeMemory(8);
@@ -68,9 +83,10 @@ final class MirrorCalls {
         }
     }
 
-    MirrorCalls(Mirrors mirrors, ResultWriter results, SettingsWatch settings) {
-        this.settings = settings;
-        this.mirrors = mirrors;
+    MirrorCalls(DeputyState state, ResultWriter results) {
+        settings = state.settings();
+        mirrors = state.deputy().mirrors();
+        privateOffsets = state.privateOffsets();
         this.results = results;
     }
 
@@ -83,6 +99,11 @@ final class MirrorCalls {
     /** Returns whether any mirror is executing a call. */
     boolean busy() {
         return !callsByTid.isEmpty();
+    }
+
+    /** Returns whether all running calls of mirrors only wait for events, and so use no regular file. */
+    boolean onlyWait() {
+        return callsByTid.values().stream().allMatch(p -> WAITS.contains(p.call.nr()));
     }
 
     /** Returns a mirror that executes no call. If all mirrors execute calls, returns any mirror. */
@@ -262,6 +283,7 @@ final class MirrorCalls {
         if (SettingsWatch.isChangedBy(p.call.nr(), p.arguments)) {
             settings.endOwnChange(p.mirror.tid(), p.call.nr(), p.arguments, answer);
         }
+        privateOffsets.afterCall(p.call, answer);
         long result = p.writtenBefore == 0 ? answer : p.writtenBefore + Math.max(0, answer);
         results.begin(p.call, p.writtenBefore);
         for (int i = 0; i < p.call.bufferCount(); i++) {

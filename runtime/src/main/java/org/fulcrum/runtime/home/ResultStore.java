@@ -19,6 +19,7 @@ import org.fulcrum.runtime.linux.sys.NativeMemory;
  *   16 payload size of the result's frame in bytes, i64; in state 3, the number of bytes read
  *   24 i64: file position before the call, for calls that change the position or read many bytes;
  *      for a write to anything but a file, the number of bytes written so far
+ *   32 i64, only in the first place: sequence number of the last FILE_OFFSET frame that was applied, or 0
  *   64 frame of the result
  * </pre>
  */
@@ -30,6 +31,7 @@ public final class ResultStore implements AutoCloseable {
     private static final int STATE = 8;
     private static final int LENGTH = 16;
     private static final int POSITION = 24;
+    private static final int OFFSET_REPORT = 32;
     private static final int FRAME = 64;
     private static final int BEGUN = 1;
     private static final int DONE = 2;
@@ -148,6 +150,15 @@ public final class ResultStore implements AutoCloseable {
             places[slot] = place;
         }
         return place;
+    }
+
+    /** Returns the sequence number of the last FILE_OFFSET frame that any runtime has applied, or 0. */
+    long lastOffsetReport() {
+        return file.getLong(OFFSET_REPORT);
+    }
+
+    void setLastOffsetReport(long sequence) {
+        file.putLong(OFFSET_REPORT, sequence);
     }
 
     /** Frees the pages of earlier large results. The stored results stay. No result may be under construction. */

@@ -7,8 +7,8 @@ import org.fulcrum.runtime.home.ResultStore.CallState;
 import org.fulcrum.runtime.home.ResultStore.Place;
 import org.fulcrum.runtime.linux.deputy.Mirrors;
 import org.fulcrum.runtime.linux.deputy.Mirrors.Mirror;
+import org.fulcrum.runtime.linux.net.CallChannel;
 import org.fulcrum.runtime.linux.net.FilePipe;
-import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 import org.fulcrum.runtime.wire.Frames;
@@ -20,7 +20,7 @@ import org.fulcrum.runtime.wire.Frames;
 final class ResultWriter {
     private static final int FLAGS = FrameHeader.BYTES + 8;
 
-    private final FrameStream stream;
+    private final CallChannel channel;
     private final Mirrors mirrors;
     private final ResultStore store;
     private final Readiness readiness;
@@ -30,17 +30,12 @@ final class ResultWriter {
     private long offset;
     private int outCount;
 
-    ResultWriter(
-            FrameStream stream,
-            Mirrors mirrors,
-            ResultStore store,
-            Readiness readiness,
-            SignalfdSignals signalfdSignals) {
-        this.signalfdSignals = signalfdSignals;
-        this.readiness = readiness;
-        this.stream = stream;
-        this.mirrors = mirrors;
-        this.store = store;
+    ResultWriter(CallChannel channel, DeputyState state) {
+        this.channel = channel;
+        mirrors = state.deputy().mirrors();
+        store = state.store();
+        readiness = state.readiness();
+        signalfdSignals = state.signalfdSignals();
     }
 
     /** Returns the stored information about a call that the host has sent. */
@@ -57,7 +52,7 @@ final class ResultWriter {
         boolean unusedReported = reportOutdatedPolls();
         Place stored = place(call.tid());
         stored.frame().putInt(FLAGS, stored.frame().getInt(FLAGS) & ~CallLayout.QUIET);
-        stream.send(Frames.CALL_RESULT, call.sequence(), stored.frame(), stored.length());
+        channel.send(Frames.CALL_RESULT, call.sequence(), stored.frame(), stored.length());
     }
 
     private Place place(int tid) {
@@ -139,7 +134,7 @@ final class ResultWriter {
     boolean reportOutdatedPolls() throws IOException {
         boolean outdated = readiness.takeOutdated();
         if (outdated) {
-            stream.send(Frames.STIRRED, 0, new byte[0]);
+            channel.send(Frames.STIRRED, 0, new byte[0]);
         }
         return outdated;
     }
@@ -158,7 +153,7 @@ final class ResultWriter {
      */
     private boolean sendBeforeResult(long sequence) throws IOException {
         readiness.endChange(sequence);
-        signalfdSignals.refreshMasks(stream);
+        signalfdSignals.refreshMasks(channel);
         return reportOutdatedPolls();
     }
 
@@ -173,7 +168,7 @@ final class ResultWriter {
             // No descriptor is watched any more, so the host must not answer this poll itself.
             frame.putInt(FLAGS, flags & ~CallLayout.QUIET);
         }
-        stream.send(Frames.CALL_RESULT, sequence, frame, length);
+        channel.send(Frames.CALL_RESULT, sequence, frame, length);
     }
 
     /**
@@ -188,7 +183,7 @@ final class ResultWriter {
         place.markDoneInFile(bytes);
         boolean unusedReported = sendBeforeResult(sequence);
         int head = CallLayout.RESULT_HEAD_BYTES + CallLayout.OUT_HEAD_BYTES;
-        stream.send(Frames.CALL_RESULT, sequence, frame, head, pipe, bytes);
+        channel.send(Frames.CALL_RESULT, sequence, frame, head, pipe, bytes);
     }
 
     /** Returns the number of bytes that a call has read, if these bytes were not stored. */

@@ -9,7 +9,7 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.SignalLog;
-import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.net.CallChannel;
 import org.fulcrum.runtime.linux.sys.Epoll;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
@@ -120,11 +120,11 @@ final class SignalRelay {
     }
 
     /** Sends a signal to the host, unless it was sent before. */
-    void send(FrameStream stream, SignalLog.LoggedSignal taken) throws IOException {
+    void send(CallChannel channel, SignalLog.LoggedSignal taken) throws IOException {
         if (taken.number() > lastSent) {
             lastConfirmed = lastSent == 0 ? taken.number() - 1 : lastConfirmed;
             lastSent = taken.number();
-            stream.send(Frames.SIGNAL, taken.number(), taken.info());
+            channel.send(Frames.SIGNAL, taken.number(), taken.info());
         }
         updateListening();
     }

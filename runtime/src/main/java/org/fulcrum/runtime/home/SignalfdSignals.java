@@ -6,7 +6,7 @@ import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.ListenerStatus;
-import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.net.CallChannel;
 import org.fulcrum.runtime.linux.proc.SignalDescriptors;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
@@ -64,19 +64,14 @@ final class SignalfdSignals implements AutoCloseable {
         return hasSignalfd() || masksStale ? POLL_INTERVAL_MILLIS : -1;
     }
 
-    /** Returns whether a call always creates or changes a signalfd. */
-    static boolean changedBy(int nr) {
-        return nr == Nr.SIGNALFD || nr == Nr.SIGNALFD4;
-    }
-
     /** Handles a call that may create, change or close a signalfd. Must run before the call is executed. */
-    void beforeCall(CallRequest call, FrameStream stream) throws IOException {
+    void beforeCall(CallRequest call, CallChannel channel) throws IOException {
         switch (call.nr()) {
             case Nr.SIGNALFD, Nr.SIGNALFD4 -> {
                 masksStale = true;
                 if (call.bufferCount() == 1) {
                     mask.copyFrom(0, call.inputAddress(0), Long.BYTES);
-                    setWatched(signalfdMask | mask.getLong(0), stream);
+                    setWatched(signalfdMask | mask.getLong(0), channel);
                 }
             }
             case Nr.CLOSE -> masksStale |= masks.containsKey((int) call.argument(0));
@@ -87,26 +82,26 @@ final class SignalfdSignals implements AutoCloseable {
     }
 
     /** Informs the host which signals the signalfds read. The host needs this information for all later signals. */
-    void announce(FrameStream stream) throws IOException {
-        sendReport(stream, 0);
+    void announce(CallChannel channel) throws IOException {
+        sendReport(channel, 0);
     }
 
     /** Reads the masks of the signalfds again, after all calls that may have changed them have been executed. */
-    void refreshMasks(FrameStream stream) throws IOException {
+    void refreshMasks(CallChannel channel) throws IOException {
         if (masksStale && readiness.noChangeInProgress()) {
             masksStale = false;
             masks = SignalDescriptors.of(deputy.mirrors().pid());
-            setWatched(SignalDescriptors.union(masks), stream);
+            setWatched(SignalDescriptors.union(masks), channel);
         }
     }
 
     /** Checks the deputy's signal queue, if the poll interval has elapsed. */
-    void checkQueue(FrameStream stream) throws IOException {
+    void checkQueue(CallChannel channel) throws IOException {
         if (!hasSignalfd() && !masksStale || System.nanoTime() - lastCheckNanos < POLL_INTERVAL_MILLIS * 1_000_000L) {
             return;
         }
         lastCheckNanos = System.nanoTime();
-        refreshMasks(stream);
+        refreshMasks(channel);
         listener.read();
         long waiting = listener.pendingSignalMask() & signalfdMask;
         if ((released & ~waiting) != 0) {
@@ -114,7 +109,7 @@ final class SignalfdSignals implements AutoCloseable {
             updateListener();
         }
         if ((waiting & ~released) != 0) {
-            sendReport(stream, waiting & ~released);
+            sendReport(channel, waiting & ~released);
         }
     }
 
@@ -138,10 +133,15 @@ final class SignalfdSignals implements AutoCloseable {
         relay.run();
     }
 
-    /** Returns whether the listener sleeps. All signals that it has taken are then in its socket, or wait for room there. */
-boolean isListenerAsleep() { return listener.isAsleep(); }
+    /**
+     * Returns whether the listener sleeps. All signals that it has taken are then in its socket, or wait for room
+     * there.
+     */
+    boolean isListenerAsleep() {
+        return listener.isAsleep();
+    }
 
-/** Returns whether a signal is pending that the listener will take, or is taking now. */
+    /** Returns whether a signal is pending that the listener will take, or is taking now. */
     boolean isSignalComing() {
 
         listener.read();
@@ -159,12 +159,12 @@ boolean isListenerAsleep() { return listener.isAsleep(); }
         updateListener();
     }
 
-    private void setWatched(long signals, FrameStream stream) throws IOException {
+    private void setWatched(long signals, CallChannel channel) throws IOException {
         if (signals != signalfdMask) {
             signalfdMask = signals;
             released &= signalfdMask;
             updateListener();
-            announce(stream);
+            announce(channel);
         }
     }
 
@@ -182,8 +182,8 @@ boolean isListenerAsleep() { return listener.isAsleep(); }
         listener.close();
     }
 
-    private void sendReport(FrameStream stream, long waiting) throws IOException {
-        stream.send(
+    private void sendReport(CallChannel channel, long waiting) throws IOException {
+        channel.send(
                 Frames.WATCHED,
                 0,
                 new FrameWriter(FRAME_BYTES)

@@ -108,6 +108,15 @@ public final class CallLayout {
     /** Buffer flag, only with {@link #SHORTENED}: the length of the program's buffer is not a multiple of 4096. */
     public static final int ODD_LENGTH = 256;
 
+    /** Buffer flag: the host can answer later reads from bytes that the home node reads ahead. */
+    public static final int ACCEPTS_READ_AHEAD = 512;
+
+    /** Max number of bytes that are read ahead at a time. */
+    public static final int MAX_READ_AHEAD_BYTES = 512 << 10;
+
+    /** Size of the head before bytes that were read ahead: call number i64, descriptor i64, their position i64. */
+    public static final int READ_AHEAD_HEAD_BYTES = 24;
+
     /** Result flag: the host has cancelled the call, and the call had no effect. */
     public static final int CANCELLED = 1;
 

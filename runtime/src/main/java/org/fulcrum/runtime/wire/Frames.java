@@ -57,6 +57,9 @@ public final class Frames {
     /** Home to host: the signals that the program reads from signalfds, and which of these signals wait at home. */
     public static final int WATCHED = 24;
 
+    /** Home to host: the bytes of a file that follow a read. The result of this read is the next frame. */
+    public static final int READ_AHEAD = 25;
+
     /** Host to home: the empty body is ready. Contains the paths of the files that the host lacks. */
     public static final int PREPARED = 40;
 
@@ -119,6 +122,9 @@ public final class Frames {
 
     /** Host to home: the mappings of the body, after the program has unmapped a file. */
     public static final int MAPPINGS = 58;
+
+    /** Host to home: the program has read bytes of {@link #READ_AHEAD}, so the offset of the file must advance. */
+    public static final int FILE_OFFSET = 70;
 
     /** Purpose of a connection: control and calls of one hosted process. */
     public static final int PURPOSE_HOST = 1;

@@ -90,8 +90,30 @@ class SyscallTableTest {
                 List.of("= native: why", "1 write forwarded"),
                 List.of("= native:", "1 write native"),
                 List.of("= native", "1 write native"),
+                List.of("@host timers: wrote", "= native: reason", "1 write native"),
+                List.of("@host nobody: write", "= native: reason", "1 write native"),
                 List.of("1 write native"))) {
             assertThrows(IllegalArgumentException.class, () -> SyscallTable.parse(invalid), invalid.toString());
         }
+    }
+
+    @Test
+    void handlersAreAssignedByNameSelectionAndClassInTheOrderOfTheirLines() {
+        SyscallTable parsed = SyscallTable.parse(List.of(
+                "@host side-effects: forwarded/both",
+                "@host memory: fcntl",
+                "@home descriptors: fcntl(F_SETFL)",
+                "@home threads: *",
+                "= forwarded: reason",
+                "72 fcntl forwarded by=1",
+                "72:4 fcntl(F_SETFL) forwarded/both"));
+        assertEquals(
+                List.of(HostHandler.SIDE_EFFECTS, HostHandler.MEMORY),
+                parsed.rule(72, 0, 4).hostHandlers());
+        assertEquals(
+                List.of(HomeHandler.DESCRIPTORS, HomeHandler.THREADS),
+                parsed.rule(72, 0, 4).homeHandlers());
+        assertEquals(List.of(HostHandler.MEMORY), parsed.rule(72, 0, 1).hostHandlers());
+        assertEquals(List.of(HomeHandler.THREADS), parsed.rule(72, 0, 1).homeHandlers());
     }
 }

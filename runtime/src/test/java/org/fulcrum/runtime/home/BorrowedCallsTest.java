@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.abi.Errno;
@@ -22,7 +21,6 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.NoDeputy;
-import org.fulcrum.runtime.linux.deputy.SettingsWatch;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.net.StreamSocket;
@@ -59,9 +57,10 @@ class BorrowedCallsTest {
 
     private final byte[] bytes = new byte[BYTES];
     private final Deputy deputy = NoDeputy.ofThisProcess();
-    private final Readiness readiness = new Readiness();
-    private final BorrowedDescriptors descriptors = new BorrowedDescriptors(deputy.pidfd(), deputy.mirrors());
+
     private final NativeMemory scratch = new NativeMemory(BYTES);
+    private FileHashes hashes;
+    private DeputyState state;
     private FrameStream host;
     private FrameStream home;
     private ResultWriter results;
@@ -78,22 +77,19 @@ class BorrowedCallsTest {
             host = new FrameStream(StreamSocket.connect(loopback, listening.port(), TIMEOUT_MILLIS));
             home = new FrameStream(listening.accept());
         }
-        results = new ResultWriter(
-                home,
-                deputy.mirrors(),
-                new ResultStore(directory.resolve("results"), 1),
-                readiness,
-                new SignalfdSignals(deputy, readiness, Map.of()));
-        calls = new BorrowedCalls(descriptors, results, -1);
+        hashes = new FileHashes(directory);
+        state = NoDeputyState.of(deputy, directory, hashes);
+        results = new ResultWriter(home, state);
+        calls = new BorrowedCalls(state.descriptors(), results, new ReadAhead(home, state, () -> true), -1);
         fd = open(O_RDWR);
     }
 
     @AfterEach
     void close() {
         calls.close();
-        descriptors.close();
+        state.close();
         Descriptors.close(fd);
-        readiness.close();
+        hashes.close();
         deputy.close();
         host.close();
         home.close();
@@ -156,19 +152,7 @@ class BorrowedCallsTest {
     void homeRefusesCallsThatTheTableDoesNotForward(String name, int nr, int flags, long argument1, long argument2)
             throws IOException {
         try (Epoll epoll = new Epoll();
-                FileHashes hashes = new FileHashes(directory);
-                CallService service = new CallService(
-                        deputy,
-                        home,
-                        new ResultStore(directory.resolve("service"), 1),
-                        descriptors,
-                        readiness,
-                        new SignalfdSignals(deputy, readiness, Map.of()),
-                        new FileServices(hashes, mapping -> false, mappings -> {}),
-                        new SettingsWatch(deputy.mirrors().pid()),
-                        epoll,
-                        new AtomicLong(),
-                        -1)) {
+                CallService service = new CallService(state, home, epoll, new AtomicLong(), -1)) {
             CallRequest call = sendCall(nr, flags, argument1, argument2);
             assertFalse(CallCheck.allows(call), name);
             service.handle(call);
@@ -269,7 +253,7 @@ class BorrowedCallsTest {
         int writeEnd = scratch.getInt(4);
         CallRequest call = sendCall(Nr.POLL, CallLayout.IN);
 
-        assertTrue(readiness.watch(fd, POLLIN));
+        assertTrue(state.readiness().watch(fd, POLLIN));
         results.begin(call);
         results.send(call.sequence(), 0, CallLayout.QUIET);
         assertEquals(CallLayout.QUIET, receiveFlags());

@@ -5,6 +5,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.fulcrum.runtime.linux.net.FrameStream;
@@ -23,8 +26,12 @@ import org.slf4j.LoggerFactory;
 public final class CommandQueue {
     private static final Logger LOG = LoggerFactory.getLogger(CommandQueue.class);
 
+    /** A thread waits this long for its next job. Starting a thread takes longer than a forwarded call. */
+    private static final long WORKER_IDLE_MILLIS = 200;
+
     private final LinkedBody guest;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final Executor workers;
     private boolean working;
 
     /**
@@ -47,6 +54,16 @@ public final class CommandQueue {
 
     public CommandQueue(LinkedBody guest) {
         this.guest = guest;
+        workers = new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                WORKER_IDLE_MILLIS,
+                TimeUnit.MILLISECONDS,
+                new SynchronousQueue<>(),
+                task -> Thread.ofPlatform()
+                        .daemon()
+                        .name("commands " + guest.key())
+                        .unstarted(task));
     }
 
     /** Executes a command after all earlier commands. If the command fails, reports the failure to the home node. */
@@ -54,7 +71,7 @@ public final class CommandQueue {
         waiting.add(() -> attempt(name, command, job));
         try {
             if (!working) {
-                startThread("commands", this::work);
+                workers.execute(this::work);
                 working = true;
             }
         } catch (OutOfMemoryError noThread) {
@@ -79,11 +96,7 @@ public final class CommandQueue {
      * home node.
      */
     public void runInParallel(String name, FrameStream stream, Job job) {
-        startThread(name, () -> attempt(name, new HomeCommand(stream, 0), job));
-    }
-
-    private void startThread(String name, Runnable task) {
-        Thread.ofPlatform().daemon().name(name + " " + guest.key()).start(task);
+        workers.execute(() -> attempt(name, new HomeCommand(stream, 0), job));
     }
 
     /** Executes a command on the caller's thread. If the command fails, reports the failure to the home node. */

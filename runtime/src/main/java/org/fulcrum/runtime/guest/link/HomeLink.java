@@ -3,11 +3,14 @@ package org.fulcrum.runtime.guest.link;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.guest.marshal.CallMarshal;
 import org.fulcrum.runtime.guest.marshal.LargeTransfer;
 import org.fulcrum.runtime.guest.pending.PendingCall;
+import org.fulcrum.runtime.linux.net.CallChannel;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.sys.ActiveTimeouts;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
@@ -33,6 +36,8 @@ public final class HomeLink {
     private final HostedBody residency;
     private final StreamServer server;
     private final HomeRequests requests = new HomeRequests(cause -> trySend(Frames.NEED_HOME, 0, Wire.text(cause)));
+    private final ReadAheadBuffer readAhead = new ReadAheadBuffer(System::nanoTime);
+    private final AtomicBoolean awaitsExpiry = new AtomicBoolean();
     private final String token;
     private volatile FrameStream stream;
     private volatile StreamReader reader;
@@ -49,7 +54,46 @@ public final class HomeLink {
 
     private StreamReader reader(FrameStream source, long connectionNumber) {
         source.limit(ImageCodec.MAX_BYTES);
-        return new StreamReader(source, () -> guest.handleFrame(source, connectionNumber));
+        return new StreamReader(source, () -> handleFrame(source, connectionNumber));
+    }
+
+    private void handleFrame(FrameStream source, long connectionNumber) throws IOException {
+        if (!residency.acceptsOrdersFrom(connectionNumber)) {
+            return;
+        }
+        readAhead.noteFrame(source);
+        if (source.type() == Frames.STOP) {
+            readAhead.end(source); // the program may continue on another node
+        }
+        if (source.type() != Frames.READ_AHEAD) {
+            guest.handleFrame(source, connectionNumber);
+        } else if (!awaitsExpiry.getAndSet(true)) {
+            Thread.ofPlatform().daemon().name("read-ahead " + guest.key()).start(this::endReadAheadOnExpiry);
+        }
+    }
+
+    /** Reports the offset even if the program makes no further call, because /proc shows the offset to others. */
+    private void endReadAheadOnExpiry() {
+        do {
+            LockSupport.parkNanos(ReadAheadBuffer.LIFETIME_NANOS);
+        } while (!readAhead.hasExpired());
+        awaitsExpiry.set(false);
+        try {
+            readAhead.end(stream);
+        } catch (IOException e) {
+            LOG.debug("file offset of guest {} is sent after the reconnect: {}", guest.key(), e.getMessage());
+        }
+    }
+
+    /** Returns the bytes that the home node has read ahead. */
+    public ReadAheadBuffer readAhead() {
+        return readAhead;
+    }
+
+    /** Frees the memory of large frames, as far as it is not in use. */
+    public void shrinkBuffers() {
+        reader.shrinkBuffers();
+        readAhead.shrink();
     }
 
     /** Returns the current stream, or the last one if the home node is not connected. */
@@ -206,7 +250,9 @@ public final class HomeLink {
     /** Sends a call. If the home node is not connected, the call is sent after the home node has reconnected. */
     public void sendCall(long sequence, NativeMemory frame, int length) throws IOException {
         try {
-            stream.send(Frames.CALL, sequence, frame, length);
+            CallChannel channel = stream;
+            readAhead.beforeCall(sequence, channel);
+            channel.send(Frames.CALL, sequence, frame, length);
         } catch (IOException e) {
             if (!residency.isComplete()) {
                 throw e;

@@ -13,7 +13,7 @@ public interface LinkedBody {
     boolean isComplete();
 
     /**
-     * Handles the frame that a stream has just received. Ignores the frame if a newer connection has replaced this one.
+     * Handles the frame that a stream has just received.
      *
      * @param connectionNumber number of the connection
      */

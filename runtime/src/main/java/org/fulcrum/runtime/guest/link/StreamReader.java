@@ -119,7 +119,7 @@ public final class StreamReader {
     }
 
     /** Frees the memory of large frames, unless a thread is reading. Callable from any thread. */
-    public void shrinkBuffers() {
+    void shrinkBuffers() {
         if (readLock.tryLock()) {
             try {
                 stream.shrinkBuffers();

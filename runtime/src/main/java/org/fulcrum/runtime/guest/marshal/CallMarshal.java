@@ -17,7 +17,6 @@ import org.fulcrum.runtime.abi.SyscallRule;
 import org.fulcrum.runtime.abi.SyscallRule.Argument;
 import org.fulcrum.runtime.guest.marshal.NestedCalls.MessageDirection;
 import org.fulcrum.runtime.linux.proc.MappingQuery;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
@@ -42,7 +41,7 @@ public final class CallMarshal implements AutoCloseable {
     private final CountedBuffers countedBuffers;
     private final TransferCalls transfers;
     private final NativeMemory struct = new NativeMemory(SIGEVENT_BYTES);
-    private final int bodyPid;
+
     private long homeNr;
     private @Nullable Long mask;
 
@@ -53,7 +52,7 @@ public final class CallMarshal implements AutoCloseable {
      * @param homePid pid of the process on the home node
      */
     public CallMarshal(int bodyPid, int homePid) {
-        this.bodyPid = bodyPid;
+
         hostFiles = new HostFiles(homePid);
         mappings = new MappingQuery(bodyPid);
         frame = new RequestFrame(mappings);
@@ -61,18 +60,6 @@ public final class CallMarshal implements AutoCloseable {
         nested = new NestedCalls(frame, vectors);
         countedBuffers = new CountedBuffers(frame);
         transfers = new TransferCalls(mappings, frame, vectors, nested, countedBuffers);
-    }
-
-    /**
-     * Returns whether a call creates a signalfd for a signal that is already pending on this node. The program can read
-     * this signal through the signalfd only after returning to its home node.
-     */
-    public boolean readsPendingSignal(int nr, long[] arguments) {
-        if (nr != Nr.SIGNALFD && nr != Nr.SIGNALFD4 || frame.peek(arguments[1], struct, Long.BYTES) < 0) {
-            return false;
-        }
-        long signalfdMask = struct.getLong(0);
-        return ProcFs.threads(bodyPid).stream().anyMatch(t -> (ProcFs.pendingSignalMask(t) & signalfdMask) != 0);
     }
 
     /**

@@ -119,7 +119,7 @@ public final class RequestFrame {
     }
 
     /** Sets buffer flags of {@link CallLayout} for the buffer that was added last, if there is one. */
-    void addFlags(int flags) {
+    public void addFlags(int flags) {
         if (bufferCount > 0) {
             long at = flagsOffset(bufferCount - 1);
             frame.putShort(at, frame.getShort(at) | flags);

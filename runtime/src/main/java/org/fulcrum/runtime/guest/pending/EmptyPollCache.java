@@ -69,18 +69,16 @@ public final class EmptyPollCache {
     /**
      * Caches a poll for which the home node found nothing ready. The home node will report when this changes.
      *
-     * @param answer for poll(2), address of the array that the home node returned
-     * @param bytes size of this array
+     * @param answer for poll(2), the array that the home node returned
      */
-    public synchronized void add(PendingCall call, long answer, long bytes) {
+    public synchronized void add(PendingCall call, byte[] answer) {
         if (polls.size() >= MAX_POLLS) {
             polls.clear();
         }
         if (call.nr() != Nr.POLL) {
             polls.add(epollKey(call.arguments()));
-        } else if (bytes <= MAX_ARRAY_BYTES) {
-            pollArray.copyFrom(0, answer, bytes);
-            polls.add(ByteBuffer.wrap(pollArray.get(0, (int) bytes)));
+        } else if (answer.length <= MAX_ARRAY_BYTES) {
+            polls.add(ByteBuffer.wrap(answer));
         }
     }
 

@@ -68,6 +68,11 @@ public record BodyContext(
                 path.isEmpty() ? HomecomingCause.of(name, nr, arguments) : HomecomingCause.of(name, path));
     }
 
+    /** Brings the program home for a call that has not been forwarded. */
+    void returnForCall(BodyCall call) {
+        returnForCall(call.hostTid(), call.notification(), call.rule().name(), call.nr(), call.arguments());
+    }
+
     private String path(long address) {
         RequestFrame frame = new RequestFrame(body.localPid());
         frame.begin(new long[6]);

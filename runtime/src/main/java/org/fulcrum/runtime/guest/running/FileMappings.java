@@ -8,14 +8,14 @@ import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.Errno;
-import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.guest.link.CommandQueue;
+import org.fulcrum.runtime.guest.marshal.OutBuffers;
 import org.fulcrum.runtime.guest.marshal.RequestFrame;
 import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.linux.body.Body;
@@ -37,7 +37,7 @@ import org.fulcrum.runtime.wire.Wire;
  * <p>The program returns to its home node for a larger copy, and for a shared mapping of a file that may be written.
  * Thread-safe.
  */
-final class FileMappings {
+final class FileMappings implements CallHandler {
     private static final long MAX_COPY_BYTES = 64L << 20;
 
     /** The type of the mapping, and flags that files do not support: MAP_GROWSDOWN and MAP_HUGETLB. */
@@ -55,8 +55,8 @@ final class FileMappings {
     private final UserFiles files;
     private final MappingWatch watch;
 
-    /** The body's descriptors of incomplete copies, by the notification of their call. Only for the tracer thread. */
-    private final Map<Long, Long> copies = new HashMap<>();
+    /** The body's descriptors of incomplete copies, by the notification of their call. */
+    private final Map<Long, Long> copies = new ConcurrentHashMap<>();
 
     /**
      * Creates the mappings of one body.
@@ -73,24 +73,39 @@ final class FileMappings {
     }
 
     /** Returns whether a call maps a file privately or only for reading. */
-    static boolean canMap(int nr, long[] arguments) {
+    private static boolean canMap(long[] arguments) {
         long kind = arguments[3] & KIND_BITS;
-        return nr == Nr.MMAP && (kind == MAP_PRIVATE || kind == MAP_SHARED && (arguments[2] & Vma.WRITE) == 0);
+        return kind == MAP_PRIVATE || kind == MAP_SHARED && (arguments[2] & Vma.WRITE) == 0;
     }
 
-    /** Starts the call: reserves an address, and asks the home node to map the file. */
-    void start(PendingCall call) {
-        commands.runInParallel("mapping of a file", context.home().stream(), () -> {
-            long[] arguments = call.arguments().clone();
-            long address = body.tracer().call(() -> context.residency().isFrozen() ? STOPPED : reserve(arguments));
-            if (Kernel.failed(address) || address == STOPPED) {
-                answer(call, address);
-                return;
-            }
-            arguments[0] = address;
-            watch.beginMapping(call.hostTid(), address, address + mappedBytes(call));
-            send(call.withArguments(arguments), CallLayout.MAP_FILE, arguments);
-        });
+    /** Reserves addresses, unless the program itself has chosen them, and asks the home node to map the file. */
+    @Override
+    public boolean onCall(BodyCall taken) throws IOException {
+        long[] arguments = taken.arguments();
+        if (!canMap(arguments)) {
+            return false;
+        }
+        PendingCall call = taken.sent(context.threads().homeTidOf(taken.hostTid()), new OutBuffers(), null, null);
+        if (isFixed(arguments)) {
+            requestMapping(call, arguments[0]);
+        } else {
+            commands.runInParallel(
+                    "mapping of a file",
+                    context.home().stream(),
+                    () -> requestMapping(call, body.tracer().call(() -> reserve(arguments))));
+        }
+        return true;
+    }
+
+    private void requestMapping(PendingCall call, long address) throws IOException {
+        if (Kernel.failed(address) || address == STOPPED) {
+            answer(call, address);
+            return;
+        }
+        long[] arguments = call.arguments().clone();
+        arguments[0] = address;
+        watch.beginMapping(call.hostTid(), address, address + mappedBytes(call));
+        send(call.withArguments(arguments), CallLayout.MAP_FILE, arguments);
     }
 
     private void send(PendingCall call, int pseudoCall, long[] arguments) throws IOException {
@@ -100,13 +115,11 @@ final class FileMappings {
         context.home().sendCall(context.pendingCalls().register(call), frame.memory(), (int) length);
     }
 
-    /**
-     * Continues the call after an answer of the home node.
-     *
-     * @param flags result flags of {@link CallLayout}
-     * @param buffer the only buffer of the answer; empty if there is none
-     */
-    void handleResult(PendingCall call, long result, int flags, byte[] buffer) {
+    @Override
+    public boolean onResult(PendingCall call, CallResult answer) throws IOException {
+        long result = answer.value();
+        int flags = answer.flags();
+        byte[] buffer = answer.firstBuffer();
         commands.runInParallel("mapping of a file", context.home().stream(), () -> {
             if ((flags & CallLayout.MAPPED_FILE) != 0) {
                 mapOrCopy(call, Wire.fileIdentity(new FrameReader(buffer)));
@@ -117,16 +130,16 @@ final class FileMappings {
                 finish(call, result < 0 && result != -Errno.ENOMEM ? result : UNAVAILABLE);
             }
         });
+        return true;
     }
 
     private void mapOrCopy(PendingCall call, FileIdentity file) throws IOException {
         long[] arguments = call.arguments();
-        FileIdentity.Match match = files.compare(file);
-        long mapped = match == FileIdentity.Match.SAME ? mapLocalFile(call, file) : UNAVAILABLE;
+        long mapped = mapLocalFile(call, file);
         if (mapped == UNAVAILABLE && arguments[1] <= MAX_COPY_BYTES) {
             mapped = change(() -> beginCopy(call, file));
             if (mapped >= 0) {
-                requestPart(call, 0, match == FileIdentity.Match.UNDECIDED);
+                requestPart(call, 0, files.compare(file) == FileIdentity.Match.UNDECIDED);
                 return;
             }
         }
@@ -201,12 +214,14 @@ final class FileMappings {
 
     /** Answers a call that has reserved addresses. After a failure, releases these addresses. */
     private void finish(PendingCall call, long result) throws IOException {
-        body.tracer().run(() -> {
-            closeCopy(call);
-            if (result < 0) {
-                release(call.arguments());
-            }
-        });
+        if (result < 0 || copies.containsKey(call.notification())) {
+            body.tracer().run(() -> {
+                closeCopy(call);
+                if (result < 0) {
+                    release(call.arguments());
+                }
+            });
+        }
         watch.endMapping(call.hostTid(), result >= 0);
         answer(call, result < 0 && context.residency().isFrozen() ? STOPPED : result);
     }
@@ -221,10 +236,10 @@ final class FileMappings {
         }
     }
 
-    /** Reserves addresses for a mapping, unless the program itself has chosen them. Returns the first address. */
+    /** Reserves addresses for a mapping. Returns the first address, a negative errno or {@link #STOPPED}. */
     private long reserve(long[] arguments) {
-        return isFixed(arguments)
-                ? arguments[0]
+        return context.residency().isFrozen()
+                ? STOPPED
                 : mappings.reserveAddresses(
                         arguments[0], arguments[1], (int) arguments[3] & (MAP_32BIT | MAP_FIXED_NOREPLACE));
     }

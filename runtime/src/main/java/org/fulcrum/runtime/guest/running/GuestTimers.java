@@ -2,17 +2,18 @@ package org.fulcrum.runtime.guest.running;
 
 import static org.fulcrum.runtime.abi.ClockFlags.SIGEV_THREAD_ID;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.linux.body.Body;
+import org.fulcrum.runtime.linux.body.Notifications;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.log.LogEvent;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * POSIX timers of a body that signal one of its threads. The home node creates and deletes them as well, because it
  * assigns their numbers, but they run on this node. All other POSIX timers run on the home node. Thread-safe.
  */
-public final class GuestTimers {
+public final class GuestTimers implements CallHandler {
     private static final Logger LOG = LoggerFactory.getLogger(GuestTimers.class);
 
     /**
@@ -36,6 +37,8 @@ public final class GuestTimers {
 
     private static final int SIGEVENT_BYTES = 20;
 
+    private final BodyContext context;
+    private final Notifications notifications;
     private final ProcessKey key;
     private final Body body;
     private final HostedBody residency;
@@ -45,6 +48,8 @@ public final class GuestTimers {
     private boolean checking;
 
     GuestTimers(BodyContext context, SignalDelivery signals, ProcessImage image) {
+        this.context = context;
+        notifications = context.notifications();
         key = context.key();
         body = context.body();
         residency = context.residency();
@@ -52,33 +57,47 @@ public final class GuestTimers {
         image.timers().forEach(t -> numbers.add(t.id()));
     }
 
-    /** Returns whether a call sets or reads a timer that runs on this node. */
-    boolean usesTimerHere(int nr, long[] arguments) {
-        return (nr == Nr.TIMER_SETTIME || nr == Nr.TIMER_GETTIME || nr == Nr.TIMER_GETOVERRUN)
-                && numbers.contains((int) arguments[0]);
+    @Override
+    public boolean onCall(BodyCall call) {
+        int number = (int) call.arguments()[0];
+        if (call.nr() != Nr.TIMER_CREATE && call.nr() != Nr.TIMER_DELETE && numbers.contains(number)) {
+            notifications.continueCall(call.notification());
+            return true;
+        }
+        // The overruns of a timer at home belong to its last signal, which was delivered on this node.
+        if (call.nr() == Nr.TIMER_GETOVERRUN && body.signals().overruns().hasReceived(number)) {
+            context.answerOnTracer(
+                    call.hostTid(),
+                    call.notification(),
+                    () -> notifications.answer(
+                            call.notification(), body.signals().overruns().lastOverrun(number)));
+            return true;
+        }
+        return false;
     }
 
-    /**
-     * Forgets a timer that the home node has deleted. Returns whether the timer runs on this node and must be deleted
-     * here too.
-     */
-    boolean remove(int number) {
-        return numbers.remove(number);
+    @Override
+    public boolean onResult(PendingCall call, CallResult result) throws IOException {
+        if (result.writeOutput() != 0) {
+            return false;
+        }
+        if (call.nr() == Nr.TIMER_CREATE && signalsOneThread(call.arguments()[1])) {
+            create(call);
+            return true;
+        }
+        if (call.nr() == Nr.TIMER_DELETE && numbers.remove((int) call.arguments()[0])) {
+            notifications.continueCall(call.notification());
+            return true;
+        }
+        return false;
     }
 
-    /** Returns whether a call has created a timer that signals one thread. */
-    boolean isCreatedBy(PendingCall call) {
-        return call.nr() == Nr.TIMER_CREATE
-                && call.arguments()[1] != 0
-                && read(call.arguments()[1], SIGEVENT_BYTES).getInt(12) == SIGEV_THREAD_ID;
+    private boolean signalsOneThread(long eventAddress) {
+        return eventAddress != 0 && read(eventAddress, SIGEVENT_BYTES).getInt(12) == SIGEV_THREAD_ID;
     }
 
-    /**
-     * Creates a timer on this node after the home node has created the same timer.
-     *
-     * @param answer receives the result of the call: 0 or a negative errno
-     */
-    void make(PendingCall call, LongConsumer answer) {
+    /** Creates a timer on this node after the home node has created the same timer, and answers the call. */
+    private void create(PendingCall call) {
         ByteBuffer event = read(call.arguments()[1], SIGEVENT_BYTES);
         int number = read(call.arguments()[2], Integer.BYTES).getInt();
         ThreadTimer timer = new ThreadTimer(
@@ -88,14 +107,14 @@ public final class GuestTimers {
                 body.createTimer(timer);
                 numbers.add(number);
                 startChecking();
-                answer.accept(0);
+                notifications.answer(call.notification(), 0);
             } catch (KernelException e) {
                 LOG.warn(
                         LogEvent.GUEST_DISTURBED,
                         "cannot create a timer for guest {}, its call fails: {}",
                         key,
                         e.getMessage());
-                answer.accept(-e.errno());
+                notifications.answer(call.notification(), -e.errno());
             }
         });
     }

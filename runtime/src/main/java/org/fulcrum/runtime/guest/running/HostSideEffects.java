@@ -1,10 +1,12 @@
 package org.fulcrum.runtime.guest.running;
 
+import java.io.IOException;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.guest.pending.ThreadIds;
 import org.fulcrum.runtime.linux.body.Body;
+import org.fulcrum.runtime.linux.body.Notifications;
 import org.fulcrum.runtime.linux.body.SessionWeight;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
@@ -13,10 +15,9 @@ import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * Repeats calls on this node that the home node has already executed. These calls set limits and priorities that this
- * node's kernel enforces, names that it shows, and timers that run on this node. Not thread-safe: used only by the
- * thread that reads the stream.
+ * node's kernel enforces, and names that it shows. Not thread-safe: used only by the thread that reads the stream.
  */
-final class HostSideEffects {
+final class HostSideEffects implements CallHandler {
     private static final int LIMIT_BYTES = 16;
 
     private final Body body;
@@ -24,7 +25,7 @@ final class HostSideEffects {
     private final ThreadIds threads;
     private final int minNice;
     private final BodyUsage usage;
-    private final GuestTimers timers;
+    private final Notifications notifications;
     private final RemoteMemory memory = new RemoteMemory();
     private final NativeMemory limit = new NativeMemory(LIMIT_BYTES);
 
@@ -32,15 +33,23 @@ final class HostSideEffects {
      * Creates the repetition of calls for one body.
      *
      * @param usage resource usage of the program
-     * @param timers timers that run on this node
      */
-    HostSideEffects(BodyContext context, BodyUsage usage, GuestTimers timers) {
+    HostSideEffects(BodyContext context, BodyUsage usage) {
         body = context.body();
         residency = context.residency();
         threads = context.threads();
         minNice = context.ofOtherSite() ? 0 : Integer.MIN_VALUE; // guests of other sites get no raised priority
         this.usage = usage;
-        this.timers = timers;
+        notifications = context.notifications();
+    }
+
+    @Override
+    public boolean onResult(PendingCall call, CallResult result) throws IOException {
+        boolean continues = result.writeOutput() >= 0 && repeat(call);
+        if (continues) {
+            notifications.continueCall(call.notification());
+        }
+        return continues;
     }
 
     /**
@@ -49,7 +58,7 @@ final class HostSideEffects {
      *
      * @return whether the thread itself must also make the call on this node
      */
-    boolean repeat(PendingCall call) {
+    private boolean repeat(PendingCall call) {
         int targetArgument = call.rule().threadArgument();
         int target = targetArgument < 0 ? 0 : (int) call.arguments()[targetArgument];
         int hostTid = target == 0 ? call.hostTid() : threads.hostTidOf(target);
@@ -68,9 +77,7 @@ final class HostSideEffects {
             }
             case Nr.SETRLIMIT -> limit(arguments[0], arguments[1]);
             case Nr.PRLIMIT64 -> limit(arguments[1], arguments[2]);
-            case Nr.TIMER_DELETE -> {
-                return timers.remove((int) arguments[0]);
-            }
+
             case Nr.MUNLOCKALL -> {
                 body.endFutureLocks();
                 return true;

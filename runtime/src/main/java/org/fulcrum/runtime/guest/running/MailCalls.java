@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SeccompFilter;
+import org.fulcrum.runtime.guest.pending.PollThrottle;
 import org.fulcrum.runtime.linux.body.Notifications;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
@@ -25,7 +26,7 @@ import org.fulcrum.runtime.mailbox.MailboxFile;
  * lanes). If the body arrived with a mailbox, the seccomp filter allows calls on these connections without a
  * notification. Not thread-safe: used only by the {@link NotificationLoop}.
  */
-final class MailCalls {
+final class MailCalls implements CallHandler {
     /**
      * First number of the descriptors that exist only in the body. {@link #DESCRIPTORS_END} is the first number after
      * them. Few programs have so many descriptors on their home node (docs/messages.md).
@@ -39,9 +40,11 @@ final class MailCalls {
     private final Notifications notifications;
     private final int pid;
     private final GuestMail mail;
+    private final PollThrottle throttle;
     private final RemoteMemory memory = new RemoteMemory();
     private final NativeMemory pathBytes = new NativeMemory(MAX_PATH_BYTES);
     private final BitSet installedIndexes = new BitSet();
+    private boolean hasAnswered;
 
     /**
      * Index at which the search for a free number starts. The start is random, because a thread may still use a number
@@ -49,14 +52,29 @@ final class MailCalls {
      */
     private int nextIndex = ThreadLocalRandom.current().nextInt(DESCRIPTORS_END - FIRST_DESCRIPTOR);
 
-    MailCalls(Notifications notifications, int pid, GuestMail mail) {
+    MailCalls(Notifications notifications, int pid, GuestMail mail, PollThrottle throttle) {
+        this.throttle = throttle;
         this.notifications = notifications;
         this.pid = pid;
         this.mail = mail;
     }
 
-    /** Answers a call if it concerns a mailbox. Returns whether the call was answered. */
-    boolean tryAnswer(long id, int nr, long[] arguments) {
+    @Override
+    public boolean onCall(BodyCall call) {
+        boolean answered = tryAnswer(call.notification(), call.nr(), call.arguments());
+        if (answered) {
+            hasAnswered = true;
+            throttle.reset();
+        }
+        return answered;
+    }
+
+    /** Returns whether the program may receive messages, which do not pass through its home node. */
+    boolean usesMail() {
+        return hasAnswered || mail.hasMailbox();
+    }
+
+    private boolean tryAnswer(long id, int nr, long[] arguments) {
         return switch (nr) {
             case Nr.MMAP -> continueIfInstalled(id, arguments[4]);
             case Nr.LSEEK, Nr.FTRUNCATE -> continueIfInstalled(id, arguments[0]);
@@ -65,7 +83,10 @@ final class MailCalls {
             case Nr.OPENAT -> tryOpen(id, arguments[1], (int) arguments[2]);
             case Nr.UNLINK -> tryUnlink(id, arguments[0]);
             case Nr.UNLINKAT -> tryUnlink(id, arguments[1]);
-            default -> SeccompFilter.isNativeOnConnection(nr, arguments) && continueIfInstalled(id, arguments[0]);
+            default ->
+                isInstalled((int) arguments[0])
+                        && SeccompFilter.isNativeOnConnection(nr, arguments)
+                        && notifications.continueCall(id);
         };
     }
 

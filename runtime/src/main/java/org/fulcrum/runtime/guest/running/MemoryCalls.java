@@ -7,7 +7,8 @@ import static org.fulcrum.runtime.abi.MapFlags.MAP_TYPE;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.OpenMemory;
 
@@ -18,26 +19,10 @@ import org.fulcrum.runtime.platform.OpenMemory;
  * <p>Meanwhile, the corresponding file on the home node is empty. Some calls read, write or resize this file, or give
  * its descriptor number another meaning. For these calls, the program and its memory return to the home node.
  */
-final class MemoryCalls {
+final class MemoryCalls implements CallHandler {
 
-    /** Calls that depend on the contents, the size or the number of their first descriptor. */
-    private static final Set<Integer> CALLS_ON_FIRST_DESCRIPTOR = Set.of(
-            Nr.READ,
-            Nr.WRITE,
-            Nr.PREAD64,
-            Nr.PWRITE64,
-            Nr.READV,
-            Nr.WRITEV,
-            Nr.PREADV,
-            Nr.PWRITEV,
-            Nr.PREADV2,
-            Nr.PWRITEV2,
-            Nr.LSEEK,
-            Nr.FTRUNCATE,
-            Nr.FALLOCATE,
-            Nr.FCNTL,
-            Nr.DUP,
-            Nr.CLOSE);
+    private final LongConsumer continueCall;
+    private final Consumer<BodyCall> returnForCall;
 
     private final Map<Integer, Long> bytesByDescriptor = new HashMap<>();
 
@@ -45,16 +30,33 @@ final class MemoryCalls {
      * Creates the rules for one body.
      *
      * @param openMemory shared memory that the body has open
+     * @param continueCall lets the kernel of this node execute the call with a notification
+     * @param returnForCall brings the program home for a call
      */
-    MemoryCalls(List<OpenMemory> openMemory) {
+    MemoryCalls(List<OpenMemory> openMemory, LongConsumer continueCall, Consumer<BodyCall> returnForCall) {
+        this.continueCall = continueCall;
+        this.returnForCall = returnForCall;
         openMemory.forEach(memory -> memory.descriptors().forEach(fd -> bytesByDescriptor.put(fd, memory.bytes())));
+    }
+
+    @Override
+    public boolean onCall(BodyCall call) {
+        if (isNative(call.nr(), call.arguments())) {
+            continueCall.accept(call.notification());
+            return true;
+        }
+        if (needsHome(call.nr(), call.arguments())) {
+            returnForCall.accept(call);
+            return true;
+        }
+        return false;
     }
 
     /**
      * Returns whether a call can run natively. The arguments of such calls are numbers, so no other thread can change
      * them after this check.
      */
-    boolean isNative(int nr, long[] arguments) {
+    private boolean isNative(int nr, long[] arguments) {
         return switch (nr) {
             case Nr.MMAP -> isOpen(arguments[4]) && (arguments[3] & MAP_TYPE) != MAP_PRIVATE;
             case Nr.FALLOCATE -> isOpen(arguments[0]) && keepsSize(arguments);
@@ -69,14 +71,15 @@ final class MemoryCalls {
     }
 
     /** Returns whether a call can only be made on the home node, after the memory has returned there. */
-    boolean needsHome(int nr, long[] arguments) {
+    private boolean needsHome(int nr, long[] arguments) {
         return switch (nr) {
             case Nr.DUP2, Nr.DUP3, Nr.SENDFILE -> isOpen(arguments[0]) || isOpen(arguments[1]);
             case Nr.SPLICE, Nr.COPY_FILE_RANGE -> isOpen(arguments[0]) || isOpen(arguments[2]);
             case Nr.CLOSE_RANGE ->
                 bytesByDescriptor.keySet().stream()
                         .anyMatch(fd -> fd >= (arguments[0] & 0xffff_ffffL) && fd <= (arguments[1] & 0xffff_ffffL));
-            default -> CALLS_ON_FIRST_DESCRIPTOR.contains(nr) && isOpen(arguments[0]);
+            case Nr.MMAP -> false;
+            default -> isOpen(arguments[0]);
         };
     }
 

@@ -8,48 +8,61 @@ import org.fulcrum.runtime.abi.SyscallRule;
  * program's rights, such as CAP_SYS_NICE, RLIMIT_RTPRIO and CAP_IPC_LOCK. So if this node's kernel refuses a call, the
  * program comes home and makes it there.
  */
-final class PolicyCalls {
-    private PolicyCalls() {}
+final class PolicyCalls implements CallHandler {
+    private final BodyContext context;
 
-    /**
-     * Lets the courier, an extra thread of the body, make such a call. Only then does the runtime see the result.
-     *
-     * @param hostTid tid of the calling thread on this node
-     */
-    static void execute(BodyContext context, long notification, int hostTid, SyscallRule rule, long[] arguments) {
-        long[] withThread = arguments.clone();
-        if ((int) withThread[0] == 0) {
-            withThread[0] = context.threads().homeTidOf(hostTid);
+    PolicyCalls(BodyContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public boolean onCall(BodyCall call) {
+        if (call.rule().kind() == SyscallRule.Kind.LOCKING) {
+            lockMemory(call);
+        } else if (call.targetTid() != 0 && context.threads().hostTidOf(call.targetTid()) == 0) {
+            return false; // other processes are at home
+        } else if (call.rule().kind() == SyscallRule.Kind.POLICY) {
+            execute(call);
+        } else {
+            // Safe: no other thread can change these arguments, which are numbers.
+            context.notifications().continueCall(call.notification());
         }
-        if (AffinityCalls.canExecute(rule.nr())) {
-            context.notifications()
-                    .answer(notification, AffinityCalls.execute(context, (int) withThread[0], rule.nr(), arguments));
+        return true;
+    }
+
+    /** Lets the courier, an extra thread of the body, make such a call. Only then does the runtime see the result. */
+    private void execute(BodyCall call) {
+        int homeTid = call.targetTid() == 0 ? context.threads().homeTidOf(call.hostTid()) : call.targetTid();
+        if (AffinityCalls.canExecute(call.nr())) {
+            answer(call, AffinityCalls.execute(context, homeTid, call.nr(), call.arguments()), false);
             return;
         }
-        context.answerOnTracer(hostTid, notification, () -> {
-            long result = context.body().callByCourier(rule.nr(), withThread);
-            answer(context, notification, hostTid, rule, result, result == -Errno.EPERM);
+        long[] withThread = call.arguments().clone();
+        withThread[0] = homeTid;
+        context.answerOnTracer(call.hostTid(), call.notification(), () -> {
+            long result = context.body().callByCourier(call.nr(), withThread);
+            answer(call, result, result == -Errno.EPERM);
         });
     }
 
     /** Executes mlock(2) or a similar call. The courier is needed only if the body has a lower limit than at home. */
-    static void lockMemory(BodyContext context, long notification, int hostTid, SyscallRule rule, long[] arguments) {
-        context.answerOnTracer(hostTid, notification, () -> {
+    private void lockMemory(BodyCall call) {
+        context.answerOnTracer(call.hostTid(), call.notification(), () -> {
             if (context.body().hasLockLimitOfHome()) {
-                context.notifications().continueCall(notification);
+                context.notifications().continueCall(call.notification());
             } else {
-                long result = context.body().callByCourier(rule.nr(), arguments);
-                answer(context, notification, hostTid, rule, result, result == -Errno.EPERM || result == -Errno.ENOMEM);
+                long result = context.body().callByCourier(call.nr(), call.arguments());
+                answer(call, result, result == -Errno.EPERM || result == -Errno.ENOMEM);
             }
         });
     }
 
-    private static void answer(
-            BodyContext context, long notification, int hostTid, SyscallRule rule, long result, boolean refused) {
+    private void answer(BodyCall call, long result, boolean refused) {
         if (refused) {
-            context.returnForCall(hostTid, notification, rule.name());
+            context.returnForCall(
+                    call.hostTid(), call.notification(), call.rule().name());
         } else {
-            context.notifications().answer(notification, result);
+            context.notifications().answer(call.notification(), result);
         }
     }
 }

@@ -5,21 +5,19 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGXFSZ;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
 import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.HostHandler;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.abi.SyscallRule.Kind;
 import org.fulcrum.runtime.guest.link.CommandQueue;
 import org.fulcrum.runtime.guest.link.HomeLink;
 import org.fulcrum.runtime.guest.marshal.LargeTransfer;
-import org.fulcrum.runtime.guest.pending.EmptyPollCache;
-import org.fulcrum.runtime.guest.pending.MaskedWaits;
 import org.fulcrum.runtime.guest.pending.OutputWriter;
 import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
 import org.fulcrum.runtime.linux.body.Notifications;
-import org.fulcrum.runtime.linux.net.FrameStream;
-import org.fulcrum.runtime.linux.proc.RemainingTimeout;
+import org.fulcrum.runtime.linux.net.ReceivedFrame;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.platform.CallLayout;
 
@@ -35,133 +33,86 @@ public final class Results {
     private final int bodyPid;
     private final Notifications notifications;
     private final PendingCalls pendingCalls;
-    private final HostSideEffects hostSideEffects;
-    private final EmptyPollCache emptyPolls;
-    private final MaskedWaits maskedWaits;
-    private final RemainingTimeout remainingTimeout;
-    private final OutputWriter outputWriter;
-    private final UsageCalls usageCalls;
+    private final Map<HostHandler, CallHandler> handlers;
+    private final InterruptedCalls interruptedCalls;
     private final FigureAnswers figureAnswers;
-    private final GuestTimers timers;
-    private final FileMappings fileMappings;
+    private final OutputWriter outputWriter;
 
     Results(
             BodyContext context,
             CommandQueue commands,
             SignalDelivery signals,
-            EmptyPollCache emptyPolls,
-            MaskedWaits maskedWaits,
-            BodyUsage bodyUsage,
-            UsageCalls usageCalls,
-            GuestTimers timers,
-            FileMappings fileMappings) {
+            Map<HostHandler, CallHandler> handlers,
+            InterruptedCalls interruptedCalls,
+            FigureAnswers figureAnswers) {
         this.context = context;
         this.commands = commands;
         this.signals = signals;
-        this.emptyPolls = emptyPolls;
-        this.maskedWaits = maskedWaits;
-        this.usageCalls = usageCalls;
-        this.timers = timers;
-        this.fileMappings = fileMappings;
+        this.handlers = handlers;
+        this.interruptedCalls = interruptedCalls;
+        this.figureAnswers = figureAnswers;
         home = context.home();
         bodyPid = context.body().localPid();
         notifications = context.notifications();
         pendingCalls = context.pendingCalls();
-        figureAnswers = new FigureAnswers(context, bodyUsage, signals);
-        hostSideEffects = new HostSideEffects(context, bodyUsage, timers);
-        remainingTimeout = new RemainingTimeout(bodyPid);
         outputWriter = new OutputWriter(bodyPid);
     }
 
-    /** Handles the CALL_RESULT frame that a stream has just received. */
-    public void handleResult(FrameStream stream) throws IOException {
-        PendingCall call = pendingCalls.remove(stream.sequence());
+    /** Handles a CALL_RESULT frame. */
+    public void handleResult(ReceivedFrame frame) throws IOException {
+        PendingCall call = pendingCalls.remove(frame.sequence());
         if (call == null) {
             return;
         }
         long nanos = System.nanoTime() - call.sentNanos();
         home.reader().noteAnswer(nanos);
-        context.meter().countResult(nanos, stream.length());
-        usageCalls.noteResult(call.nr());
-        long result = stream.payloadLong(0);
-        long flagsAndCount = stream.payloadLong(8);
-        int flags = (int) flagsAndCount;
+        context.meter()
+                .countResult(nanos, (long) frame.length() + home.readAhead().unreadBytes());
+        CallResult result = new CallResult(frame, call, outputWriter);
         LargeTransfer large = call.largeTransfer();
-        if ((flags & CallLayout.CANCELLED) != 0 && (large == null || !large.hasProgress())) {
-            answerInterrupted(call, (flags & CallLayout.SOCKET_TIMEOUT) != 0 ? result : 0);
-            return;
-        }
-        if (result == 0 && signals.interruptAtTimeout(call)) {
-            answerInterrupted(call, 0);
-            return;
-        }
-        if (call.nr() == Nr.MMAP) {
-            fileMappings.handleResult(call, result, flags, firstBuffer(stream));
-            return;
-        }
-        if ((flags & CallLayout.SPECIAL_FILE) != 0) {
-            String path = new String(firstBuffer(stream), StandardCharsets.ISO_8859_1);
+        if (result.has(CallLayout.CANCELLED) && (large == null || !large.hasProgress())) {
+            interruptedCalls.answer(call, result.has(CallLayout.SOCKET_TIMEOUT) ? result.value() : 0);
+        } else if (result.has(CallLayout.SPECIAL_FILE)) {
+            String path = new String(result.firstBuffer(), StandardCharsets.ISO_8859_1);
             commands.runInParallel("access to " + path, home.stream(), () -> figureAnswers.answer(call, path));
-            return;
+        } else if (!passToHandlers(call, result)) {
+            complete(call, result);
         }
-        if (call.nr() == Nr.TIMES && result >= 0) {
-            usageCalls.completeTimes(call, result, firstBuffer(stream));
-            return;
+    }
+
+    private boolean passToHandlers(PendingCall call, CallResult result) throws IOException {
+        for (HostHandler name : call.rule().hostHandlers()) {
+            if (Objects.requireNonNull(handlers.get(name)).onResult(call, result)) {
+                return true;
+            }
         }
-        long copied = copyOuts(stream, call, (int) (flagsAndCount >>> 32));
-        if (call.rule().kind() == Kind.EXIT) {
-            notifications.continueCall(call.notification());
-            return;
-        }
-        if (call.rule().kind() == Kind.BOTH && result >= 0 && copied >= 0 && hostSideEffects.repeat(call)) {
-            notifications.continueCall(call.notification());
-            return;
-        }
-        if (result == 0 && copied >= 0 && timers.isCreatedBy(call)) {
-            timers.make(call, made -> notifications.answer(call.notification(), made));
-            return;
-        }
-        if ((flags & CallLayout.QUIET) != 0) {
-            emptyPolls.add(
-                    call,
-                    stream.payloadAddress() + CallLayout.RESULT_HEAD_BYTES + CallLayout.OUT_HEAD_BYTES,
-                    outLength(stream, CallLayout.RESULT_HEAD_BYTES));
-        }
-        if ((flags & CallLayout.BROKEN_PIPE) != 0) {
+        return false;
+    }
+
+    /** Gives the program the output and the signals of a call. Then answers the call, or sends its next part. */
+    private void complete(PendingCall call, CallResult result) throws IOException {
+        long value = result.writeOutput();
+        if (result.has(CallLayout.BROKEN_PIPE)) {
             Signals.sendToThread(bodyPid, call.hostTid(), SIGPIPE);
         }
-        if ((flags & CallLayout.FILE_TOO_LARGE) != 0) {
+        if (result.has(CallLayout.FILE_TOO_LARGE)) {
             Signals.sendToThread(bodyPid, call.hostTid(), SIGXFSZ);
         }
         boolean stopping = context.residency().isFrozen();
+        LargeTransfer large = call.largeTransfer();
         if (large == null) {
-            answer(
-                    call,
-                    copied < 0 ? copied : result,
-                    stopping && copied >= 0 && (flags & CallLayout.PARTLY_DONE) != 0);
+            answer(call, value, stopping && value >= 0 && result.has(CallLayout.PARTLY_DONE));
             return;
         }
         // The result of a cancelled part may be the timeout of its socket, which is no number of bytes.
-        long part = (flags & CallLayout.CANCELLED) != 0 ? -Errno.EINTR : result;
-        large.handleResult(copied < 0 ? copied : part, flags);
+        large.handleResult(result.has(CallLayout.CANCELLED) ? -Errno.EINTR : value, result.flags());
         if (large.complete() || stopping) {
             answer(call, large.result(), stopping && large.interrupted());
             large.frame().shrink();
         } else {
-            // Send on another thread: this thread must continue to read, even if the home node does not read at the
-            // moment.
+            // This thread must continue to read, even if the home node does not read at the moment.
             commands.runInParallel("next part of a transfer", home.stream(), () -> sendNextPart(call, large));
         }
-    }
-
-    /** Returns the first output of a result; empty if the result has none. */
-    private static byte[] firstBuffer(FrameStream stream) throws IOException {
-        if (stream.payloadLong(8) >>> 32 == 0) {
-            return new byte[0];
-        }
-        int at = CallLayout.RESULT_HEAD_BYTES + CallLayout.OUT_HEAD_BYTES;
-        int length = (int) stream.payloadLong(CallLayout.RESULT_HEAD_BYTES);
-        return Arrays.copyOfRange(stream.payload(), at, at + length);
     }
 
     /**
@@ -190,20 +141,6 @@ public final class Results {
                 || result == -Errno.EAGAIN && (nr == Nr.OPEN || nr == Nr.OPENAT || nr == Nr.OPENAT2);
     }
 
-    /**
-     * Answers a call that was interrupted without effect.
-     *
-     * @param timeoutNanos timeout of the socket that limits the call, in nanoseconds; 0 if there is none. The kernel
-     *     does not restart a call with such a timeout after a signal handler (signal(7)).
-     */
-    private void answerInterrupted(PendingCall call, long timeoutNanos) {
-        remainingTimeout.shorten(call.nr(), call.arguments(), System.nanoTime() - call.sentNanos());
-        pendingCalls.noteStart(call, timeoutNanos);
-        maskedWaits.interrupted(call);
-        int code = timeoutNanos > 0 ? Errno.ERESTARTNOHAND : call.rule().interruptedResult();
-        pendingCalls.answerRestart(call.hostTid(), call.notification(), -code);
-    }
-
     private void sendNextPart(PendingCall call, LargeTransfer large) throws IOException {
         long length = large.buildNextPart();
         if (length < 0) {
@@ -214,31 +151,5 @@ public final class Results {
         home.sendCall(sequence, large.frame().memory(), (int) length);
         context.meter().countRequest(length);
         signals.cancelIfInterrupted(call.hostTid());
-    }
-
-    /** Returns the length of the result buffer that begins at an offset of the frame. */
-    private static long outLength(FrameStream stream, long at) throws IOException {
-        long length = stream.payloadLong((int) at);
-        if (length < 0 || length > stream.length() - at - CallLayout.OUT_HEAD_BYTES) {
-            throw new IOException("the home node sent a result buffer of " + length + " bytes in a shorter frame");
-        }
-        return length;
-    }
-
-    private long copyOuts(FrameStream stream, PendingCall call, int count) throws IOException {
-        if (count > call.outs().count()) {
-            throw new IOException("the home node sent " + count + " result buffers for a call with "
-                    + call.outs().count());
-        }
-        long at = CallLayout.RESULT_HEAD_BYTES;
-        long failed = 0;
-        for (int i = 0; i < count; i++) {
-            long length = outLength(stream, at);
-            at += CallLayout.OUT_HEAD_BYTES;
-            long written = outputWriter.write(call, i, stream.payloadAddress() + at, (int) length);
-            failed = written < 0 ? -Errno.EFAULT : failed;
-            at += CallLayout.padded(length);
-        }
-        return failed;
     }
 }

@@ -1,9 +1,13 @@
 package org.fulcrum.runtime.guest.running;
 
+import java.util.EnumMap;
+import java.util.Map;
+import org.fulcrum.runtime.abi.HostHandler;
 import org.fulcrum.runtime.guest.link.CommandQueue;
 import org.fulcrum.runtime.guest.pending.EmptyPollCache;
 import org.fulcrum.runtime.guest.pending.MaskedWaits;
 import org.fulcrum.runtime.guest.pending.PollThrottle;
+import org.fulcrum.runtime.linux.body.Notifications;
 import org.fulcrum.runtime.linux.files.UserFiles;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -18,10 +22,9 @@ import org.fulcrum.runtime.platform.ProcessUsage;
  * @param signals delivers signals to the body
  * @param mail mailbox of the body
  * @param usage resource usage of the program
- * @param usageCalls answers calls that ask for the resource usage
  * @param timers timers of the body that signal one thread
- * @param memoryCalls decides where to execute calls on shared memory
- * @param fileMappings maps files into the body
+ * @param handlers the handlers that the syscall table names
+ * @param forwarder sends calls to the home node
  * @param mappingWatch notices files that the program has unmapped
  */
 public record Session(
@@ -32,10 +35,9 @@ public record Session(
         SignalDelivery signals,
         GuestMail mail,
         BodyUsage usage,
-        UsageCalls usageCalls,
         GuestTimers timers,
-        MemoryCalls memoryCalls,
-        FileMappings fileMappings,
+        Map<HostHandler, CallHandler> handlers,
+        CallForwarder forwarder,
         MappingWatch mappingWatch) {
     /**
      * Creates the objects for a body that is complete and has not run yet.
@@ -58,25 +60,33 @@ public record Session(
                 context.body().localPid(),
                 new PollThrottle(context.notifications().fd()));
         SignalDelivery signals = new SignalDelivery(context, tracing);
-        UsageCalls usageCalls = new UsageCalls(context, usage);
+
         GuestTimers timers = new GuestTimers(context, signals, image);
         MappingWatch mappingWatch = new MappingWatch(context, commands, image.mappings());
-        FileMappings fileMappings = new FileMappings(context, commands, files, mappingWatch);
+        CallForwarder forwarder = new CallForwarder(context, signals, mappingWatch, emptyPolls.throttle());
+        InterruptedCalls interruptedCalls = new InterruptedCalls(context, maskedWaits);
+        Notifications notifications = context.notifications();
+        MailCalls mailCalls = new MailCalls(notifications, context.body().localPid(), mail, emptyPolls.throttle());
+        Map<HostHandler, CallHandler> handlers = new EnumMap<>(HostHandler.class);
+        for (HostHandler name : HostHandler.values()) {
+            CallHandler handler = switch (name) {
+                case USAGE -> new UsageCalls(context, usage);
+                case POLLS -> new PollCalls(notifications, emptyPolls);
+                case MAIL -> mailCalls;
+                case TIMERS -> timers;
+                case MEMORY -> new MemoryCalls(image.openMemory(), notifications::continueCall, context::returnForCall);
+                case READ_AHEAD -> new ReadAheadCalls(context, forwarder, mailCalls);
+                case SIGNALS -> new SignalCalls(context, signals, interruptedCalls);
+                case POLICY -> new PolicyCalls(context);
+                case MAPPINGS -> new FileMappings(context, commands, files, mappingWatch);
+                case SIDE_EFFECTS -> new HostSideEffects(context, usage);
+                case EXIT -> new ThreadExits(context);
+            };
+            handlers.put(name, handler);
+        }
         Results results = new Results(
-                context, commands, signals, emptyPolls, maskedWaits, usage, usageCalls, timers, fileMappings);
-        MemoryCalls memoryCalls = new MemoryCalls(image.openMemory());
+                context, commands, signals, handlers, interruptedCalls, new FigureAnswers(context, usage, signals));
         return new Session(
-                context,
-                emptyPolls,
-                results,
-                tracing,
-                signals,
-                mail,
-                usage,
-                usageCalls,
-                timers,
-                memoryCalls,
-                fileMappings,
-                mappingWatch);
+                context, emptyPolls, results, tracing, signals, mail, usage, timers, handlers, forwarder, mappingWatch);
     }
 }

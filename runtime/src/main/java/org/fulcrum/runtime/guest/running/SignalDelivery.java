@@ -3,7 +3,6 @@ package org.fulcrum.runtime.guest.running;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.guest.link.HomeLink;
 import org.fulcrum.runtime.guest.pending.PendingCall;
@@ -192,23 +191,6 @@ public final class SignalDelivery {
         });
     }
 
-    /**
-     * Answers timer_getoverrun(2), if signals of this timer were delivered on this node.
-     *
-     * @return false if there were none; the home node must then answer
-     */
-    boolean answerOverrun(long notification, int hostTid, int timer) {
-        if (!body.signals().overruns().hasReceived(timer)) {
-            return false;
-        }
-        context.answerOnTracer(
-                hostTid,
-                notification,
-                () -> notifications.answer(
-                        notification, body.signals().overruns().lastOverrun(timer)));
-        return true;
-    }
-
     /** Cancels the calls of all threads that have a pending signal which they do not block. */
     public void cancelSignalledCalls() {
         for (PendingCall call : pendingCalls.all()) {
@@ -321,7 +303,7 @@ public final class SignalDelivery {
      * @return whether the call is interrupted and must be answered with a restart code, such as ERESTARTNOHAND
      */
     boolean interruptAtTimeout(PendingCall call) {
-        if (call.nr() != Nr.PPOLL && call.nr() != Nr.PSELECT6 || !admitsPendingSignal(call)) {
+        if (!admitsPendingSignal(call)) {
             return false;
         }
         body.tracer().post(() -> tracing.interrupt(call.hostTid()));

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.guest.running;
 
 import static org.fulcrum.runtime.abi.Rlimit.RUSAGE_THREAD;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.LongBuffer;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * are answered on the tracer thread. The clocks and getrusage arrive here only if they bypass the C library, which
  * calls code in the body instead (decision 20).
  */
-final class UsageCalls {
+final class UsageCalls implements CallHandler {
     private static final int CLOCK_PROCESS = 2;
     private static final int CLOCK_THREAD = 3;
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -98,15 +99,17 @@ final class UsageCalls {
         return nr == Nr.CLOCK_GETTIME || nr == Nr.CLOCK_GETRES;
     }
 
-    /**
-     * Answers a call if it reads a CPU-time clock of the program, or repeats a recent call of times(2). Returns whether
-     * the call was answered.
-     *
-     * @param hostTid tid of the calling thread on this node
-     */
-    boolean tryAnswer(long id, int hostTid, int nr, long[] arguments) {
-        return nr == Nr.CLOCK_GETTIME && tryAnswerClock(id, hostTid, arguments)
-                || nr == Nr.TIMES && tryRepeatTimes(id, arguments[0]);
+    @Override
+    public boolean onCall(BodyCall call) {
+        return switch (call.nr()) {
+            case Nr.CLOCK_GETTIME -> tryAnswerClock(call.notification(), call.hostTid(), call.arguments());
+            case Nr.TIMES -> tryRepeatTimes(call.notification(), call.arguments()[0]);
+            case Nr.GETRUSAGE -> {
+                answerUsage(call.notification(), call.hostTid(), call.arguments());
+                yield true;
+            }
+            default -> false;
+        };
     }
 
     private boolean tryRepeatTimes(long id, long address) {
@@ -141,7 +144,7 @@ final class UsageCalls {
     }
 
     /** Answers getrusage(2) for the process or the calling thread. */
-    void answerUsage(long id, int hostTid, long[] arguments) {
+    private void answerUsage(long id, int hostTid, long[] arguments) {
         int homeTid = threads.homeTidOf(hostTid);
         boolean thread = (int) arguments[0] == RUSAGE_THREAD;
         long address = arguments[1];
@@ -153,11 +156,15 @@ final class UsageCalls {
                         usageWriter.writeUsage(address, thread ? usage.threadUsage(homeTid) : usage.processUsage())));
     }
 
-    /** Notes that the home node has finished a call. A wait may have added the times of a child. */
-    void noteResult(int nr) {
-        if (nr == Nr.WAIT4 || nr == Nr.WAITID) {
-            lastWaitNanos = System.nanoTime();
+    @Override
+    public boolean onResult(PendingCall call, CallResult result) throws IOException {
+        if (call.nr() == Nr.WAIT4 || call.nr() == Nr.WAITID) {
+            lastWaitNanos = System.nanoTime(); // the wait may have added the times of a child
+        } else if (call.nr() == Nr.TIMES && result.value() >= 0) {
+            completeTimes(call, result.value(), result.firstBuffer());
+            return true;
         }
+        return false;
     }
 
     /**
@@ -167,7 +174,7 @@ final class UsageCalls {
      * @param ticks result of the call on the home node
      * @param struct the home node's struct tms; empty if the program has asked only for the ticks
      */
-    void completeTimes(PendingCall call, long ticks, byte[] struct) {
+    private void completeTimes(PendingCall call, long ticks, byte[] struct) {
         if (struct.length == 0) {
             notifications.answer(call.notification(), ticks);
             return;

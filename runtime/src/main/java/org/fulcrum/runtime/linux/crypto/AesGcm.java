@@ -39,8 +39,6 @@ final class AesGcm extends CipherSpi {
     private boolean encrypting;
     private boolean initialized;
 
-    
-
     @Override
     @SuppressWarnings("ReferenceEquality") // an equal key in another object is only loaded again
     protected void engineInit(int mode, Key key, AlgorithmParameterSpec parameters, SecureRandom random)

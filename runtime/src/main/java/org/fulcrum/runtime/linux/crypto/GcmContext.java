@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.linux.crypto;
 
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.sys.NativeFunction;
-import java.lang.ref.Reference;
-
 import static org.fulcrum.runtime.linux.crypto.LibCrypto.check;
+
+import java.lang.ref.Reference;
+import org.fulcrum.runtime.linux.sys.NativeFunction;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /** OpenSSL's AES-GCM for messages in native memory. Requires {@link LibCryptoProvider#isInstalled}. Not thread-safe. */
 public final class GcmContext {
@@ -36,7 +36,8 @@ public final class GcmContext {
 
     /** Sets a key of 16 or 32 bytes. */
     public void setKey(byte[] key) {
-        long cipher = check(LibCrypto.EVP_get_cipherbyname(key.length == MAX_KEY_BYTES ? "aes-256-gcm" : "aes-128-gcm"));
+        long cipher =
+                check(LibCrypto.EVP_get_cipherbyname(key.length == MAX_KEY_BYTES ? "aes-256-gcm" : "aes-128-gcm"));
         scratch.put(0, key, 0, key.length);
         check(call(INIT, cipher, 0, scratch.address(), 0, 1));
         scratch.clear(0, MAX_KEY_BYTES);
@@ -59,7 +60,9 @@ public final class GcmContext {
         check(call(CONTROL, GET_TAG, TAG_BYTES, to + length, 0, 0));
     }
 
-    /** Decrypts {@code length} bytes. Returns false if the tag after them is wrong; the output must not be used then. */
+    /**
+     * Decrypts {@code length} bytes. Returns false if the tag after them is wrong; the output must not be used then.
+     */
     public boolean decrypt(long from, long to, int length) {
         check(call(UPDATE, to, scratch.address(), from, length, 0));
         check(call(CONTROL, SET_TAG, TAG_BYTES, from + length, 0, 0));

@@ -1,11 +1,10 @@
 package org.fulcrum.runtime.linux.crypto;
 
-import org.fulcrum.runtime.linux.sys.NativeFunction;
-
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Pointer;
 import java.security.ProviderException;
+import org.fulcrum.runtime.linux.sys.NativeFunction;
 
 /** Functions of OpenSSL 3, with the names of their manual pages. A {@code long} is a pointer or a size. */
 final class LibCrypto {
@@ -20,7 +19,8 @@ final class LibCrypto {
 
     /** Returns a function that is called too often for JNA. */
     static NativeFunction function(String name) {
-        return new NativeFunction(Pointer.nativeValue(NativeLibrary.getInstance(LIBRARY).getFunction(name)));
+        return new NativeFunction(
+                Pointer.nativeValue(NativeLibrary.getInstance(LIBRARY).getFunction(name)));
     }
 
     /** Returns a status or a pointer. Throws an exception if the value reports a failure. */

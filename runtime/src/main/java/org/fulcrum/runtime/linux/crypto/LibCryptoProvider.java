@@ -50,6 +50,8 @@ public final class LibCryptoProvider extends Provider {
         }
     }
 
-/** Returns whether {@link #install} has found the library. */
-public static boolean isInstalled() { return Security.getProvider(NAME) != null; }
+    /** Returns whether {@link #install} has found the library. */
+    public static boolean isInstalled() {
+        return Security.getProvider(NAME) != null;
+    }
 }

@@ -1,10 +1,6 @@
 package org.fulcrum.runtime.linux.deputy;
 
 import java.nio.charset.StandardCharsets;
-
-import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
-import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
-
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
@@ -24,8 +20,8 @@ public final class ListenerStatus implements AutoCloseable {
     private static final int DIGITS = 16;
     private static final int HEXADECIMAL = 16;
 
-/** Covers the tid, the name and the state at the start of the file stat. */
-private static final int STAT_HEAD_BYTES = 32;
+    /** Covers the tid, the name and the state at the start of the file stat. */
+    private static final int STAT_HEAD_BYTES = 32;
 
     private final NativeMemory text = new NativeMemory(TEXT_BYTES + Long.BYTES);
     private final int file;
@@ -88,6 +84,6 @@ private static final int STAT_HEAD_BYTES = 32;
     @Override
     public void close() {
         Descriptors.close(file);
-Descriptors.close(statFile);
+        Descriptors.close(statFile);
     }
 }

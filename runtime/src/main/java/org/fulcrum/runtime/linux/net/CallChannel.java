@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.postal.codec.FrameHeader;
 import java.io.IOException;
+import org.fulcrum.postal.codec.FrameHeader;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /** Sends forwarded calls, their results and signals to the other node, in order. Implementations are thread-safe. */
 public interface CallChannel {

@@ -1,17 +1,15 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.linux.crypto.LibCryptoProvider;
-
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.linux.crypto.LibCryptoProvider;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
@@ -108,8 +106,7 @@ public final class FrameStream implements CallChannel, ReceivedFrame, AutoClosea
     }
 
     private FrameHeader peek() throws IOException {
-        return FrameHeader.decode(
-                incomingView.position(start), limit);
+        return FrameHeader.decode(incomingView.position(start), limit);
     }
 
     /**
@@ -177,7 +174,9 @@ public final class FrameStream implements CallChannel, ReceivedFrame, AutoClosea
     }
 
     private void compact(int have) {
-        if (have > 0) { incomingView.put(0, incomingView, start, have); }
+        if (have > 0) {
+            incomingView.put(0, incomingView, start, have);
+        }
         start = 0;
         end = have;
     }

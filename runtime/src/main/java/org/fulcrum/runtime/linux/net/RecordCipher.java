@@ -1,32 +1,32 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.crypto.GcmContext;
-import javax.net.ssl.SSLException;
-import java.util.Arrays;
 import java.nio.ByteBuffer;
-
+import java.util.Arrays;
 import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SSLException;
+import org.fulcrum.runtime.linux.crypto.GcmContext;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
- * Encrypts or decrypts the records of one direction of a {@link RecordLayer}. The keys are exported from the TLS session
- * (RFC 8446, 7.5). As in TLS, the nonce contains the number of the record, so a lost or repeated record is detected.
+ * Encrypts or decrypts the records of one direction of a {@link RecordLayer}. The keys are exported from the TLS
+ * session (RFC 8446, 7.5). As in TLS, the nonce contains the number of the record, so a lost or repeated record is
+ * detected.
  */
 final class RecordCipher {
-    /** One key encrypts less than 64 GiB. TLS allows about 360 GiB (RFC 8446, 5.5). */
-    static final long RECORDS_PER_KEY = 1 << 20;
 
     private static final int KEY_BYTES = 16;
 
     private final ExtendedSSLSession session;
     private final String label;
+    private final long recordsPerKey;
     private final GcmContext context = new GcmContext();
     private final NativeMemory nonce = new NativeMemory(GcmContext.NONCE_BYTES);
     private long nonceMask;
     private long number;
 
     /** Creates the cipher for the records that the client sends, or for those of the server. */
-    RecordCipher(ExtendedSSLSession session, boolean fromClient) {
+    RecordCipher(ExtendedSSLSession session, boolean fromClient, long recordsPerKey) {
+        this.recordsPerKey = recordsPerKey;
         this.session = session;
         label = fromClient ? "EXPORTER-fulcrum-client-records" : "EXPORTER-fulcrum-server-records";
     }
@@ -46,7 +46,7 @@ final class RecordCipher {
     }
 
     private void beginRecord(boolean encrypting) throws SSLException {
-        if (number % RECORDS_PER_KEY == 0) {
+        if (number % recordsPerKey == 0) {
             byte[] secret = session.exportKeyingMaterialData(
                     label, ByteBuffer.allocate(Long.BYTES).putLong(number).array(), KEY_BYTES + GcmContext.NONCE_BYTES);
             context.setKey(Arrays.copyOf(secret, KEY_BYTES));

@@ -1,14 +1,13 @@
 package org.fulcrum.runtime.linux.net;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.crypto.GcmContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLEngine;
 import java.util.Objects;
-
 import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.fulcrum.runtime.linux.crypto.GcmContext;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Continues a TLS connection with records that OpenSSL encrypts directly, without the JDK's engine (decision 23). A
@@ -17,6 +16,9 @@ import javax.net.ssl.ExtendedSSLSession;
 final class RecordLayer implements EncryptionLayer {
     /** Name with which both ends agree on these records in the handshake (ALPN). */
     static final String PROTOCOL = "fulcrum-records/1";
+
+    /** One key encrypts less than 64 GiB. TLS allows about 360 GiB (RFC 8446, 5.5). */
+    private static final long RECORDS_PER_KEY = 1 << 20;
 
     /** A full record fits into one packet of the kernel, which has 64 KiB. */
     private static final int MAX_DATA_BYTES = 62 << 10;
@@ -60,8 +62,8 @@ final class RecordLayer implements EncryptionLayer {
         Objects.checkIndex(SMALL_BYTES + MAX_RECORD_BYTES, Math.min(received.size(), unsent.size()));
         end = receivedBytes;
         ExtendedSSLSession session = (ExtendedSSLSession) engine.getSession();
-        outputCipher = new RecordCipher(session, engine.getUseClientMode());
-        inputCipher = new RecordCipher(session, !engine.getUseClientMode());
+        outputCipher = new RecordCipher(session, engine.getUseClientMode(), RECORDS_PER_KEY);
+        inputCipher = new RecordCipher(session, !engine.getUseClientMode(), RECORDS_PER_KEY);
     }
 
     @Override

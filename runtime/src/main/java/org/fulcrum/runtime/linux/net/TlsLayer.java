@@ -11,8 +11,8 @@ import javax.net.ssl.SSLException;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
- * TLS by the JDK's engine: the handshake, and all data if the peer does not offer a {@link RecordLayer}. The reader never
- * waits for the writer's socket, so two peers with full sockets cannot block each other.
+ * TLS by the JDK's engine: the handshake, and all data if the peer does not offer a {@link RecordLayer}. The reader
+ * never waits for the writer's socket, so two peers with full sockets cannot block each other.
  *
  * <p>No close_notify is sent. All protocols on these streams state their lengths, and so detect a truncation.
  */
@@ -74,8 +74,8 @@ final class TlsLayer implements EncryptionLayer {
     }
 
     /**
-     * Returns the layer for the data after the handshake. Before a {@link RecordLayer} begins, the server sends one last
-     * byte by TLS. The client then knows that no session ticket or alert follows.
+     * Returns the layer for the data after the handshake. Before a {@link RecordLayer} begins, the server sends one
+     * last byte by TLS. The client then knows that no session ticket or alert follows.
      */
     EncryptionLayer layerForData() throws IOException {
         if (!RecordLayer.PROTOCOL.equals(engine.getApplicationProtocol())) {
@@ -92,7 +92,8 @@ final class TlsLayer implements EncryptionLayer {
             }
             flush();
         }
-        return new RecordLayer(socket, engine, receivedMemory, received.compact().position(), unsentMemory);
+        return new RecordLayer(
+                socket, engine, receivedMemory, received.compact().position(), unsentMemory);
     }
 
     private void receiveHandshakeRecord() throws IOException {
@@ -105,8 +106,7 @@ final class TlsLayer implements EncryptionLayer {
     }
 
     @Override
-public 
-    boolean hasBufferedData() throws IOException {
+    public boolean hasBufferedData() throws IOException {
         while (!decrypted.hasRemaining() && hasRecord()) {
             if (decrypt() == HandshakeStatus.NEED_WRAP) {
                 storeReply();
@@ -116,8 +116,7 @@ public
     }
 
     @Override
-public 
-    int read(long address, int length, boolean wait) throws IOException {
+    public int read(long address, int length, boolean wait) throws IOException {
         while (!hasBufferedData()) {
             int got = receive(wait);
             if (got <= 0) {
@@ -182,8 +181,7 @@ public
     }
 
     @Override
-public 
-    void write(long address, long length, boolean moreFollows) throws IOException {
+    public void write(long address, long length, boolean moreFollows) throws IOException {
         ByteBuffer source = NativeMemory.bufferAt(address, length);
         while (source.hasRemaining()) {
             encrypt(source);
@@ -216,8 +214,7 @@ public
     }
 
     @Override
-public 
-    void shrinkInput() {
+    public void shrinkInput() {
         if (receivedMuch && !received.hasRemaining()) {
             receivedMuch = false;
             receivedMemory.discard();
@@ -225,8 +222,7 @@ public
     }
 
     @Override
-public 
-    void shrinkOutput() {
+    public void shrinkOutput() {
         if (sentMuch && unsent.position() == 0) {
             sentMuch = false;
             unsentMemory.discard();

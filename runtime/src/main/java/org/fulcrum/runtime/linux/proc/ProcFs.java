@@ -106,6 +106,18 @@ public final class ProcFs {
         return mappings;
     }
 
+    /** Returns the mapping that contains an address. Reads only the lines up to this mapping. */
+    public static Optional<Vma> mappingAt(int pid, long address) throws IOException {
+        try (BufferedReader lines = Files.newBufferedReader(path(pid, "maps"), StandardCharsets.ISO_8859_1)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (Long.parseUnsignedLong(line, line.indexOf('-') + 1, line.indexOf(' '), 16) > address) {
+                    return Optional.of(parseMapping(line)).filter(v -> v.start() <= address);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
     /**
      * Returns the mappings of a process with their {@link VmaFlag}s. The kernel examines every present page for this
      * (smaps). That takes about 1 % of the time needed to send those pages.

@@ -1,14 +1,13 @@
 package org.fulcrum.runtime.linux.sys;
 
-import java.lang.ref.Reference;
-import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
-import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
-
 import static org.fulcrum.runtime.abi.FileControl.F_GETFL;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import static org.fulcrum.runtime.abi.SocketFlags.SCM_RIGHTS;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
 
+import java.lang.ref.Reference;
 import org.fulcrum.runtime.abi.Nr;
 
 /** Operations on descriptors of this runtime and of other processes (pidfd_getfd(2), unix(7)). Thread-safe. */

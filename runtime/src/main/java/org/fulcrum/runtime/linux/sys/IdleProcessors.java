@@ -1,14 +1,15 @@
 package org.fulcrum.runtime.linux.sys;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import org.fulcrum.runtime.abi.Nr;
 
 /**
  * Finds out whether this node has a processor to spare. It has one if no thread waits for a processor, although the
- * caller occupies one. Reads the number of runnable threads from /proc/loadavg, at most once per millisecond. Thread-safe.
+ * caller occupies one. Reads the number of runnable threads from /proc/loadavg, at most once per millisecond.
+ * Thread-safe.
  */
 final class IdleProcessors {
     private static final long INTERVAL_NANOS = 1_000_000;
@@ -17,7 +18,7 @@ final class IdleProcessors {
     private static final int BUSY_COUNTS = 3;
 
     private static final int TEXT_BYTES = 96;
-    
+
     private static final NativeMemory TEXT = new NativeMemory(TEXT_BYTES);
     private static final int FILE = Descriptors.openForReading("/proc/loadavg");
 
@@ -43,7 +44,9 @@ final class IdleProcessors {
         return busyCounts.get() < BUSY_COUNTS;
     }
 
-    /** Returns the number before the slash in "0.20 0.18 0.12 1/80 11206". Without the file, the node counts as busy. */
+    /**
+     * Returns the number before the slash in "0.20 0.18 0.12 1/80 11206". Without the file, the node counts as busy.
+     */
     static synchronized int countRunnableThreads() {
         long length = Kernel.call(Nr.PREAD64, FILE, TEXT.address(), TEXT_BYTES, 0);
         String text = new String(TEXT.get(0, (int) Math.max(0, length)), StandardCharsets.ISO_8859_1);

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.sys;
 
-
 import org.fulcrum.runtime.abi.Errno;
 
 /** Makes raw system calls. Thread-safe. */

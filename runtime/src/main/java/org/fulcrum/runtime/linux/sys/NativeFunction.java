@@ -1,14 +1,14 @@
 package org.fulcrum.runtime.linux.sys;
 
-import java.util.HexFormat;
-import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
-import java.lang.foreign.MemorySegment;
-
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.util.HexFormat;
 
 /**
  * A C function whose arguments and result are integers or addresses. A call costs a tenth of a call through JNA. All
@@ -20,8 +20,9 @@ public final class NativeFunction {
     private static final int READ_WRITE = 3;
     private static final int READ_EXEC = 5;
 
-    private static final MethodHandle DOWNCALL = Linker.nativeLinker().downcallHandle(FunctionDescriptor.of(
-            JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG));
+    private static final MethodHandle DOWNCALL = Linker.nativeLinker()
+            .downcallHandle(FunctionDescriptor.of(
+                    JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG));
 
     private final MemorySegment entry;
 
@@ -45,7 +46,8 @@ public final class NativeFunction {
     }
 
     private static NativeFunction ofLibC(String name) {
-        return new NativeFunction(Linker.nativeLinker().defaultLookup().findOrThrow(name).address());
+        return new NativeFunction(
+                Linker.nativeLinker().defaultLookup().findOrThrow(name).address());
     }
 
     /** Calls the function. If it returns an {@code int}, only the low 32 bits of the result are valid. */

@@ -1,12 +1,7 @@
 package org.fulcrum.runtime.linux.sys;
 
-import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE_ANONYMOUS;
-import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
-
-
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.XsaveLayout;
 
 /** Properties of the processor that no file shows. They are read with the CPUID instruction. */
@@ -14,7 +9,6 @@ public final class Processor {
     private static final int XSAVE_LEAF = 0xd;
     private static final int XSAVE_PARTS = 63;
     private static final int SUPERVISOR = 1;
-    
 
     /**
      * Machine code of {@code void cpuid(int leaf, int part, int[4] out)}. It stores eax, ebx, ecx and edx in
@@ -22,16 +16,16 @@ public final class Processor {
      */
     private static final NativeFunction CPUID = NativeFunction.ofCode(
             "53" // push %rbx
-            + "4989d0" // mov %rdx, %r8
-            + "89f8" // mov %edi, %eax
-            + "89f1" // mov %esi, %ecx
-            + "0fa2" // cpuid
-            + "418900" // mov %eax, (%r8)
-            + "41895804" // mov %ebx, 4(%r8)
-            + "41894808" // mov %ecx, 8(%r8)
-            + "4189500c" // mov %edx, 12(%r8)
-            + "5b" // pop %rbx
-            + "c3"); // ret
+                    + "4989d0" // mov %rdx, %r8
+                    + "89f8" // mov %edi, %eax
+                    + "89f1" // mov %esi, %ecx
+                    + "0fa2" // cpuid
+                    + "418900" // mov %eax, (%r8)
+                    + "41895804" // mov %ebx, 4(%r8)
+                    + "41894808" // mov %ecx, 8(%r8)
+                    + "4189500c" // mov %edx, 12(%r8)
+                    + "5b" // pop %rbx
+                    + "c3"); // ret
 
     /** Layout in which this processor saves its floating-point and vector state. */
     public static final XsaveLayout XSAVE = xsave();

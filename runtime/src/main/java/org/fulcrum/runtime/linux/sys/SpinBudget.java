@@ -21,9 +21,13 @@ public final class SpinBudget {
     private long lastPollNanos;
 
     /** Creates a budget of 0. */
-    public SpinBudget() { this(IdleProcessors.OF_NODE); }
+    public SpinBudget() {
+        this(IdleProcessors.OF_NODE);
+    }
 
-    SpinBudget(IdleProcessors idleProcessors) { this.idleProcessors = idleProcessors; }
+    SpinBudget(IdleProcessors idleProcessors) {
+        this.idleProcessors = idleProcessors;
+    }
 
     /** Returns whether it is worthwhile now to poll before sleeping. */
     public boolean shouldSpin() {

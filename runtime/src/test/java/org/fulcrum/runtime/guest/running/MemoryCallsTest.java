@@ -1,10 +1,15 @@
 package org.fulcrum.runtime.guest.running;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
+import org.fulcrum.runtime.abi.HostHandler;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.SyscallRule;
+import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.junit.jupiter.api.Test;
 
@@ -17,14 +22,26 @@ class MemoryCallsTest {
     private static final int PUNCH_HOLE_KEEP_SIZE = 3;
     private static final long BYTES = 1 << 20;
 
-    private final MemoryCalls calls = new MemoryCalls(List.of(new OpenMemory(7, BYTES, List.of(FD), List.of())));
-
-    private boolean isNative(int nr, long... arguments) {
-        return calls.isNative(nr, arguments);
+    /** Passes a call to the handler if the syscall table assigns it there. Returns what the handler has done. */
+    private static List<String> handle(int nr, long[] arguments) {
+        List<String> actions = new ArrayList<>();
+        MemoryCalls calls = new MemoryCalls(
+                List.of(new OpenMemory(7, BYTES, List.of(FD), List.of())),
+                _ -> actions.add("native"),
+                _ -> actions.add("home"));
+        SyscallRule rule = SyscallTable.builtIn().rule(nr, arguments);
+        boolean handled =
+                rule.hostHandlers().contains(HostHandler.MEMORY) && calls.onCall(new BodyCall(1, 1, rule, arguments));
+        assertEquals(handled ? 1 : 0, actions.size());
+        return actions;
     }
 
-    private boolean needsHome(int nr, long... arguments) {
-        return calls.needsHome(nr, arguments);
+    private static boolean isNative(int nr, long... arguments) {
+        return handle(nr, arguments).contains("native");
+    }
+
+    private static boolean needsHome(int nr, long... arguments) {
+        return handle(nr, arguments).contains("home");
     }
 
     @Test

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -17,9 +19,15 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.crypto.GcmContext;
 import org.fulcrum.runtime.linux.crypto.LibCryptoProvider;
 import org.fulcrum.runtime.linux.memory.PageRelay;
 import org.fulcrum.runtime.linux.sys.Descriptors;
@@ -33,11 +41,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests frames and pages over TLS. */
+/** Tests frames and pages over TLS, with a peer that offers a {@link RecordLayer} and with one that does not. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@ParameterizedClass(name = "records: {0}")
+@ValueSource(booleans = {true, false})
 class TlsLayerTest {
     private static final Credentials NODE = Credentials.of(ClusterKey.create(), Identity.node("site", "n1"));
     private static final int TIMEOUT_MILLIS = 30_000;
@@ -47,7 +58,7 @@ class TlsLayerTest {
     private final FrameStream client;
     private final FrameStream server;
 
-    TlsLayerTest() throws Exception {
+    TlsLayerTest(boolean offersRecords) throws Exception {
         LibCryptoProvider.install();
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (StreamSocket listener = StreamSocket.listen(loopback, 0)) {
@@ -57,8 +68,12 @@ class TlsLayerTest {
         client.socket().timeout(TIMEOUT_MILLIS);
         server.socket().timeout(TIMEOUT_MILLIS);
         Future<Identity> accepted = threads.submit(() -> server.startTls(NODE, false));
+        SSLParameters parameters = clientEngine.getSSLParameters();
+        parameters.setApplicationProtocols(offersRecords ? new String[] {RecordLayer.PROTOCOL} : new String[0]);
+        clientEngine.setSSLParameters(parameters);
         client.socket().startTls(clientEngine);
         accepted.get();
+        assertEquals(offersRecords, server.socket().tls().orElseThrow() instanceof RecordLayer);
     }
 
     @AfterEach
@@ -182,5 +197,40 @@ class TlsLayerTest {
         receive(server, 1);
         client.socket().writeRaw(record.address(), length, false);
         assertThrows(SSLException.class, server::receive);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"changed", "reflected"})
+    void forgedRecordEndsTheStream(String forgery) throws IOException {
+        client.send(1, 0, "secret".getBytes(StandardCharsets.ISO_8859_1));
+        NativeMemory record = new NativeMemory(1024);
+        int length = server.socket().readRaw(record.address(), 1024, true);
+        assertFalse(new String(record.get(0, length), StandardCharsets.ISO_8859_1).contains("secret"));
+        boolean changed = forgery.equals("changed");
+        record.putShort(22, record.getShort(22) ^ (changed ? 1 : 0));
+        (changed ? client : server).socket().writeRaw(record.address(), length, false);
+        assertThrows(SSLException.class, (changed ? server : client)::receive);
+    }
+
+    /** The JDK decrypts the records with the keys and nonces that docs/protocols.md describes. */
+    @Test
+    void recordsGetANewKeyAtTheLimit() throws Exception {
+        ExtendedSSLSession session = (ExtendedSSLSession) clientEngine.getSession();
+        RecordCipher cipher = new RecordCipher(session, true, 2);
+        NativeMemory record = new NativeMemory(1 + GcmContext.TAG_BYTES);
+        for (int number = 0; number < 5; number++) {
+            record.putShort(0, 'x');
+            cipher.encrypt(record.address(), record.address(), 1);
+            byte[] firstNumber =
+                    ByteBuffer.allocate(Long.BYTES).putLong(number / 2 * 2L).array();
+            byte[] secret = session.exportKeyingMaterialData("EXPORTER-fulcrum-client-records", firstNumber, 28);
+            secret[16] ^= (byte) number;
+            Cipher jdk = Cipher.getInstance("AES/GCM/NoPadding", "SunJCE");
+            jdk.init(
+                    Cipher.DECRYPT_MODE,
+                    new SecretKeySpec(secret, 0, 16, "AES"),
+                    new GCMParameterSpec(128, secret, 16, 12));
+            assertArrayEquals(new byte[] {'x'}, jdk.doFinal(record.get(0, (int) record.size())));
+        }
     }
 }

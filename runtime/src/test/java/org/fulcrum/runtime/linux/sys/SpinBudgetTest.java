@@ -4,13 +4,41 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
 import org.junit.jupiter.api.Test;
 
 class SpinBudgetTest {
-    private final SpinBudget budget = new SpinBudget();
+    private final SpinBudget budget = new SpinBudget(new IdleProcessors(2, () -> 2));
+
+    @Test
+    void spinningPausesWhileThreadsWaitForAProcessor() {
+        AtomicInteger runnable = new AtomicInteger(3);
+        IdleProcessors processors = new IdleProcessors(2, runnable::get);
+        SpinBudget limited = new SpinBudget(processors);
+        limited.adjust(SpinBudget.MAX_NANOS);
+        long later = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+        for (int i = 0; i < 10; i++) {
+            later += TimeUnit.SECONDS.toNanos(1);
+            assertEquals(processors.exist(later), limited.shouldSpin());
+        }
+        assertFalse(limited.shouldSpin());
+        runnable.set(2);
+        for (int i = 0; i < 10; i++) {
+            later += TimeUnit.SECONDS.toNanos(1);
+            assertEquals(processors.exist(later), limited.shouldSpin());
+        }
+        assertTrue(limited.shouldSpin());
+    }
+
+    @Test
+    void kernelCountsThisThreadAsRunnable() {
+        int count = IdleProcessors.countRunnableThreads();
+        assertTrue(count >= 1 && count < 100_000, () -> count + " threads");
+    }
 
     @Test
     void spinningStartsOnlyAfterFrequentEvents() {
