@@ -2,25 +2,25 @@ package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.capture.CaptureSequence;
+import org.fulcrum.runtime.capture.StoppedProcess;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.guest.link.CommandQueue;
 import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
-import org.fulcrum.runtime.guest.running.GuestMail;
 import org.fulcrum.runtime.guest.running.Session;
 import org.fulcrum.runtime.linux.body.Body;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.SleepTimes;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.PageRuns;
-import org.fulcrum.runtime.platform.Vma;
+import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
-import org.fulcrum.runtime.wire.MissingFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,22 +71,8 @@ final class BodyCapture {
         }
         pendingCalls.startNanos().forEach(sleeps::setWaitStart);
         host.reached(HostFaultPoint.SOURCE_STOPPED);
-        GuestMail mail = session.mail();
-
-        var image = mail.imageForMove(body.capture(
-                session.context().notifications(),
-                slots,
-                sleeps,
-                pendingCalls.takeInterruptedTransfers(),
-                pendingCalls.socketTimeouts()));
-        host.reached(HostFaultPoint.SOURCE_CAPTURED);
-        mail.seal(); // must precede the page scan: senders no longer write to a sealed mailbox
-        Map<Vma, Long> wholeMappings = MissingFiles.wholeMappings(body.localPid(), image.mappings(), missing);
-        CapturedProcess capture = new CapturedProcess(
-                image,
-                body.changedPages(image, wholeMappings),
-                List.copyOf(wholeMappings.keySet()),
-                session.usage().usageForMove());
+        CapturedProcess capture = CaptureSequence.capture(
+                session.context().key(), new StoppedBody(host, body, session, slots, sleeps), mappings -> missing);
         changedPages = capture.pageRuns();
         command.answer(Frames.IMAGE, ImageCodec.capturedProcess(capture));
     }
@@ -142,5 +128,36 @@ final class BodyCapture {
             body.tracer().run(session.tracing()::thaw);
         }
         command.answer(Frames.THAWED, new byte[0]);
+    }
+
+    private record StoppedBody(GuestBodies host, Body body, Session session, int slots, SleepTimes sleeps)
+            implements StoppedProcess {
+        @Override
+        public int localPid() {
+            return body.localPid();
+        }
+
+        @Override
+        public ProcessImage readImage() {
+            PendingCalls calls = session.context().pendingCalls();
+            ProcessImage image = body.capture(
+                    session.context().notifications(),
+                    slots,
+                    sleeps,
+                    calls.takeInterruptedTransfers(),
+                    calls.socketTimeouts());
+            host.reached(HostFaultPoint.SOURCE_CAPTURED);
+            return image;
+        }
+
+        @Override
+        public void sealMailbox() {
+            session.mail().seal();
+        }
+
+        @Override
+        public ProcessUsage usage(ProcessImage image) {
+            return session.usage().usageForMove();
+        }
     }
 }

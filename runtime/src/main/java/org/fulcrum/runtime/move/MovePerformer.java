@@ -9,18 +9,14 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.move.process.HostLink;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
-import org.fulcrum.runtime.move.rules.EngineSettings;
 import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.steps.Examination;
-import org.fulcrum.runtime.move.steps.Homecoming;
 import org.fulcrum.runtime.move.steps.MoveBroken;
-import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.move.steps.MoveEnd;
 import org.fulcrum.runtime.move.steps.MoveProgress;
-import org.fulcrum.runtime.move.steps.Movement;
+import org.fulcrum.runtime.move.steps.Moves;
 import org.fulcrum.runtime.move.steps.Recovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,13 +26,7 @@ import org.slf4j.LoggerFactory;
  * the program runs on one node. Thread-safe.
  */
 record MovePerformer(
-        EngineSettings settings,
-        MoveContext context,
-        Examination examination,
-        HostLink.Events events,
-        Recovery recovery,
-        ManagedProcesses processes,
-        Semaphore places) {
+        Moves moves, Examination examination, Recovery recovery, ManagedProcesses processes, Semaphore places) {
     private static final Logger LOG = LoggerFactory.getLogger(MovePerformer.class);
 
     /**
@@ -45,14 +35,8 @@ record MovePerformer(
      */
     private static final int MAX_MOVES = 32;
 
-    MovePerformer(
-            EngineSettings settings,
-            MoveContext context,
-            Examination examination,
-            HostLink.Events events,
-            Recovery recovery,
-            ManagedProcesses processes) {
-        this(settings, context, examination, events, recovery, processes, new Semaphore(MAX_MOVES, true));
+    MovePerformer(Moves moves, Examination examination, Recovery recovery, ManagedProcesses processes) {
+        this(moves, examination, recovery, processes, new Semaphore(MAX_MOVES, true));
     }
 
     /** Moves a process to a node, on the caller's thread. Removes the process if it has ended meanwhile. */
@@ -79,8 +63,8 @@ record MovePerformer(
     private MoveResult attempt(ManagedProcess process, String node, MoveProgress progress, MoveOrder order) {
         try {
             ManagedProcess.Away away = process.away();
-            return node.equals(settings.nodeName()) && away != null
-                    ? new Homecoming(process, progress, settings, context).carryOut(away)
+            return node.equals(process.key().home()) && away != null
+                    ? moves.toHome(process, away, progress)
                     : moveAway(process, node, progress, order);
         } catch (OperatorException e) {
             process.endMove();
@@ -98,8 +82,7 @@ record MovePerformer(
         Examination.Result examined = examination.examineMove(process, node, progress.id(), order);
         List<Reason> reasons = examined.verdict().reasons();
         if (examined.verdict().possible() && examined.reservation().isPresent()) {
-            return new Movement(process, progress, events, settings.nodeName(), context)
-                    .moveTo(node, examined.reservation().get());
+            return moves.toHost(process, examined.reservation().get(), progress);
         }
         process.endMove();
         return reasons.stream().anyMatch(Finding.ENDED::causes)

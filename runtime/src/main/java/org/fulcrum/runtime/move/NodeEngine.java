@@ -52,6 +52,7 @@ import org.fulcrum.runtime.move.steps.FaultPoints;
 import org.fulcrum.runtime.move.steps.FileComparisons;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.move.steps.MoveProgress;
+import org.fulcrum.runtime.move.steps.Moves;
 import org.fulcrum.runtime.move.steps.Recovery;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.KernelFeature;
@@ -118,7 +119,8 @@ public final class NodeEngine implements Engine {
                         : bringHome.apply(process.pid()));
         Recovery recovery = new Recovery(context, processes, hostEvents);
         examination = new Examination(settings, peers, pauseEstimate, fileComparisons, processes::awayCount);
-        performer = new MovePerformer(settings, context, examination, hostEvents, recovery, processes);
+        Moves moves = new Moves(context, settings.streamAddress(), hostEvents);
+        performer = new MovePerformer(moves, examination, recovery, processes);
         recovery.run(); // a recovered body may ask to come home at once, which needs the performer
         postOffice = new PostOffice(
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));

@@ -28,10 +28,9 @@ import org.fulcrum.runtime.move.rules.EngineSettings;
 import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.steps.FaultPoints;
-import org.fulcrum.runtime.move.steps.Homecoming;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.move.steps.MoveProgress;
-import org.fulcrum.runtime.move.steps.Movement;
+import org.fulcrum.runtime.move.steps.Moves;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
@@ -151,6 +150,7 @@ final class WarmUp implements AutoCloseable {
                 hashes,
                 server,
                 guestBodies.promises());
+        private final Moves moves = new Moves(context, settings.streamAddress(), this);
         private final Admission admission =
                 new Admission(settings, guestBodies, server::port, NodeMemory::availableBytes);
         private final Idler idler;
@@ -187,8 +187,8 @@ final class WarmUp implements AutoCloseable {
             MoveProgress progress = new MoveProgress(1, process.key(), process.node(), node, "", () -> {});
             ManagedProcess.Away away = process.away();
             MoveResult result = node.equals(HOME) && away != null
-                    ? new Homecoming(process, progress, settings, context).carryOut(away)
-                    : new Movement(process, progress, this, HOME, context).moveTo(node, reserve());
+                    ? moves.toHome(process, away, progress)
+                    : moves.toHost(process, reserve(), progress);
             if (!(result instanceof MoveResult.Moved moved)) {
                 throw new IOException(result.describe());
             }

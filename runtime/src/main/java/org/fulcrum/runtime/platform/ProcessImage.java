@@ -46,6 +46,10 @@ public record ProcessImage(
     /** Number of signals. */
     public static final int SIGNALS = 64;
 
+    /** The image without threads and memory. */
+    public static final ProcessImage EMPTY =
+            new ProcessImage(0, 0, 0, List.of(), List.of(), new byte[0], List.of(), new byte[0], List.of(), "");
+
     /** Copies the lists. */
     public ProcessImage {
         threads = List.copyOf(threads);

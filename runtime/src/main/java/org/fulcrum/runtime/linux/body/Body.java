@@ -25,7 +25,6 @@ import org.fulcrum.runtime.linux.memory.MemoryLayout;
 import org.fulcrum.runtime.linux.memory.MemoryViews;
 import org.fulcrum.runtime.linux.memory.PageTransferRunner;
 import org.fulcrum.runtime.linux.net.StreamSocket;
-import org.fulcrum.runtime.linux.pages.PageScan;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
 import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.linux.proc.SleepTimes;
@@ -415,11 +414,6 @@ public final class Body implements AutoCloseable {
                 process.ptrace().setRegisters(hostTid, registers);
             }
         }
-    }
-
-    /** Returns the pages that must be transferred to the next node. */
-    public PageRuns changedPages(ProcessImage image, Map<Vma, Long> missingFiles) {
-        return PageScan.changedPages(vessel.body(), image.mappings(), missingFiles);
     }
 
     /**

@@ -15,7 +15,6 @@ import org.fulcrum.runtime.linux.memory.MemoryDescriptors;
 import org.fulcrum.runtime.linux.memory.PageTransferRunner;
 import org.fulcrum.runtime.linux.net.RuntimeSockets;
 import org.fulcrum.runtime.linux.net.StreamSocket;
-import org.fulcrum.runtime.linux.pages.PageScan;
 import org.fulcrum.runtime.linux.proc.DescriptorTable;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
 import org.fulcrum.runtime.linux.proc.Signals;
@@ -330,11 +329,6 @@ public final class HomeProcess implements AutoCloseable {
     private void putBackWithoutScratch(ProcessImage undo, ResumeState state) {
         new SignalRequeue(process).putBackWithoutScratch(undo);
         restoreThreads(state);
-    }
-
-    /** Returns the pages that must be transferred to the host. */
-    public PageRuns changedPages(ProcessImage image, Map<Vma, Long> missingFiles) {
-        return PageScan.changedPages(process.pid(), image.mappings(), missingFiles);
     }
 
     /** Sends pages of the process to the host. */

@@ -34,7 +34,6 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     private final Events events;
     private final LinkedBlockingQueue<Frame> answers = new LinkedBlockingQueue<>();
     private volatile boolean readByLoop;
-    private volatile boolean hasLiveCopy;
     private volatile String breakCause = "";
     private volatile String homeCause = "";
     private volatile int endStatus;
@@ -101,16 +100,6 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
 
     public FrameStream stream() {
         return stream;
-    }
-
-    /** Notes that the journal has committed the move to this host. */
-    public void markCommitted() {
-        hasLiveCopy = true;
-    }
-
-    /** Returns whether the move that opened this link was committed. */
-    public boolean hasLiveCopy() {
-        return hasLiveCopy;
     }
 
     /** Sets the version of the protocol in which the host serves the body. */

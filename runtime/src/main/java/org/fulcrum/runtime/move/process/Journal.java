@@ -103,9 +103,6 @@ public final class Journal {
         }
     }
 
-    private static final ProcessImage NO_IMAGE =
-            new ProcessImage(0, 0, 0, List.of(), List.of(), new byte[0], List.of(), new byte[0], List.of(), "");
-
     /** Opens the journal in a run directory. Creates the journal's directory if it is missing. */
     public Journal(Path runDirectory) throws IOException {
         directory = runDirectory.resolve("journal");
@@ -115,7 +112,7 @@ public final class Journal {
 
     /** Records that the process runs at home. */
     void recordHome(ManagedProcess process, long epoch) {
-        write(process, Takeover.Entry.HOME, epoch, NO_IMAGE, null);
+        write(process, Takeover.Entry.HOME, epoch, ProcessImage.EMPTY, null);
         delete(resultsFile(process.pid()));
     }
 

@@ -12,14 +12,4 @@ public final class MoveBroken extends RuntimeException {
     MoveBroken(Throwable cause) {
         super(Failures.describe(cause), cause);
     }
-
-    /** Runs the steps that roll a move back after a failure. Throws this exception if they fail too. */
-    static void unlessRolledBack(Throwable failure, Runnable rollback) {
-        try {
-            rollback.run();
-        } catch (RuntimeException | Error e) {
-            e.addSuppressed(failure);
-            throw new MoveBroken(e);
-        }
-    }
 }

@@ -12,15 +12,11 @@ import org.fulcrum.runtime.move.process.MoveFailed;
 public final class MoveEnd {
     private MoveEnd() {}
 
-    /** All steps of a move. */
-    interface Steps {
-        MoveResult carryOut() throws MoveFailed;
-    }
-
     /** Carries out a move and returns its result. If a step fails, ends the move. Passes {@link MoveBroken} on. */
-    static MoveResult resultOf(ManagedProcess process, Steps steps) {
+    static MoveResult resultOf(ManagedProcess process, Move move, MoveProgress progress) {
         try {
-            return steps.carryOut();
+            move.carryOut();
+            return succeed(process, progress);
         } catch (MoveFailed e) {
             process.endMove();
             return e.processEnded() ? new MoveResult.Ended() : new MoveResult.RolledBack(e.reason());

@@ -41,6 +41,11 @@ public final class MoveProgress {
         return id;
     }
 
+    /** Returns the name of the target node. */
+    String to() {
+        return to;
+    }
+
     void phase(MovePhase next) {
         phase = next;
         onChange.run();
@@ -48,6 +53,10 @@ public final class MoveProgress {
 
     void bytesTotal(long bytes) {
         bytesTotal = bytes;
+    }
+
+    long bytesDone() {
+        return bytesDone;
     }
 
     void bytesDone(long bytes) {

@@ -1,125 +1,230 @@
 package org.fulcrum.runtime.move.steps;
 
+import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
+import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.files.FileWatches;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.proc.Niceness;
+import org.fulcrum.runtime.linux.proc.PidNamespace;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.move.process.HostLink;
 import org.fulcrum.runtime.move.process.Journal;
+import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
-import org.fulcrum.runtime.platform.Vma;
+import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.MissingFiles;
+import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
+import org.jspecify.annotations.Nullable;
 
-/** The body that a move builds on the target node, as the home node sees it. */
-final class NewBody {
-    private final HostLink link;
+/** A new body as the target of a move. Its host has reserved a place for the process. */
+final class NewBody implements MoveTarget {
+    /** Max time by which the clocks of a body may be behind those at home, in seconds. */
+    private static final long MAX_CLOCK_LAG_SECONDS = 5;
+
+    private final ManagedProcess process;
+    private final Reservation.Reply reservation;
+    private final HostLink.Events events;
     private final MoveProgress progress;
-    private final PagesAddress pagesAddress;
-    private final String reattachToken;
-    private final List<String> missingFiles;
-    private final Set<String> knownPaths;
-    private final long clockLagNanos;
-
+    private final MoveContext context;
+    private @Nullable HostLink link;
+    private Wire.@Nullable Prepare request;
+    private String reattachToken = "";
+    private Set<String> comparedPaths = Set.of();
+    /** Max time by which the body's clocks are behind those at home. */
+    private long clockLagNanos;
     /** The {@link System#nanoTime} at which the body's clocks have certainly reached the time of the freeze. */
     private long earliestRunNanos;
 
-    /**
-     * Address to which the memory of the program must be sent.
-     *
-     * @param host address of the target node's stream port
-     * @param port number of the target node's stream port
-     * @param token token for the page stream
-     */
-    record PagesAddress(String host, int port, String token) {}
-
-    /**
-     * Creates the view of a body that the host has just prepared.
-     *
-     * @param reattachToken token for reconnecting to the body
-     * @param missingFiles paths of those {@code files} that the host lacks
-     * @param files files that the program had mapped when the home node asked the host which files it lacks
-     * @param clockLagNanos max time by which the body's clocks are behind those at home
-     */
     NewBody(
-            HostLink link,
+            ManagedProcess process,
+            Reservation.Reply reservation,
+            HostLink.Events events,
             MoveProgress progress,
-            PagesAddress pagesAddress,
-            String reattachToken,
-            List<String> missingFiles,
-            List<FileIdentity> files,
-            long clockLagNanos) {
-        this.clockLagNanos = clockLagNanos;
-        this.link = link;
+            MoveContext context) {
+        this.process = process;
+        this.reservation = reservation;
+        this.events = events;
         this.progress = progress;
-        this.pagesAddress = pagesAddress;
-        this.reattachToken = reattachToken;
-        this.missingFiles = missingFiles;
-        knownPaths = files.stream().map(FileIdentity::path).collect(Collectors.toSet());
+        this.context = context;
     }
 
     /** Returns the connection to the host of the body. */
     HostLink link() {
-        return link;
+        return Objects.requireNonNull(link, "the host is not connected yet");
     }
 
-    PagesAddress pagesAddress() {
-        return pagesAddress;
+    @Override
+    public void connect() throws MoveFailed {
+        try {
+            FrameStream stream = context.server()
+                    .client()
+                    .open(reservation.host(), reservation.port(), reservation.token(), Frames.PURPOSE_HOST);
+            link = new HostLink(
+                    progress.to(),
+                    new HostLink.ReattachAddress(reservation.host(), reservation.port(), ""),
+                    stream,
+                    events);
+        } catch (IOException e) {
+            throw new MoveFailed("unreachable", "cannot connect to " + progress.to() + ": " + e.getMessage());
+        }
+        request = createRequest();
     }
 
-    /** Returns the paths of mapped files that the host lacks, or about which the host was not asked. */
-    Set<String> missingFiles(List<Vma> mappings) {
-        Set<String> missing = new TreeSet<>(missingFiles);
-        missing.addAll(MissingFiles.unknownPaths(mappings, knownPaths));
-        return missing;
+    private Wire.Prepare createRequest() throws MoveFailed {
+        ManagedProcess.Away away = process.away();
+        Identity source =
+                away == null ? context.server().self() : context.server().holderAt(away.link().stream());
+        List<FileIdentity> files = fileIdentities();
+        progress.phase(MovePhase.BUILD);
+        long rawLeadNanos = Clocks.rawLeadNanos();
+        byte[] vdso = HomeProcess.vdso();
+        int innerPid = PidNamespace.innerId(process.pid());
+        int nice = Niceness.lowestAboveZero(ProcFs.threads(process.pid()));
+        byte[] processors =
+                Scheduling.processorsOf((int) ProcessHandle.current().pid());
+        Clocks.Reading now = Clocks.now(); // must come last: the clocks of the body are behind by the time from here
+        return new Wire.Prepare(
+                process.key().home(),
+                process.pid(),
+                innerPid,
+                nice,
+                process.uid(),
+                process.gid(),
+                now.monotonic(),
+                now.boot(),
+                rawLeadNanos,
+                process.epoch() + 1,
+                files,
+                vdso,
+                processors,
+                source);
     }
 
-    /** Makes the host lay out the memory of the body. Afterwards the host waits for the pages. */
-    void layOut(CapturedProcess captured) throws MoveFailed {
+    private List<FileIdentity> fileIdentities() throws MoveFailed {
+        try {
+            return MissingFiles.identities(
+                    FileWatches.of(process.pid()).comparable(ProcFs.mappings(process.pid())), context.hashes());
+        } catch (IOException e) {
+            throw new MoveFailed("ended", "process " + process.pid() + " has ended", true);
+        }
+    }
+
+    /** Makes the host create an empty body. */
+    @Override
+    public Preparation prepare() throws MoveFailed {
+        Wire.Prepare sent = Objects.requireNonNull(request);
+        link().send(Frames.PREPARE, Wire.prepare(sent));
+        try {
+            FrameReader r = new FrameReader(link().await(Frames.PREPARED, HostLink.STEP_TIMEOUT_MILLIS));
+            String pagesToken = r.string(StreamServer.MAX_TOKEN_BYTES);
+            reattachToken = r.string(StreamServer.MAX_TOKEN_BYTES);
+            if (link().reattachAddress(reattachToken).lacksIssuer()) {
+                throw new IOException("its token names no issuer");
+            }
+            List<String> missing = Wire.texts(new FrameReader(r.bytes(1 << 20)));
+            clockLagNanos = Clocks.now().monotonic() - sent.monotonicNanos() - r.int64(); // the frames' round trip
+            if (clockLagNanos > TimeUnit.SECONDS.toNanos(MAX_CLOCK_LAG_SECONDS)) {
+                throw new MoveFailed(
+                        "timeout",
+                        "the clocks could not be sent to " + link().node() + " within " + MAX_CLOCK_LAG_SECONDS
+                                + " s; try again");
+            }
+            comparedPaths = sent.files().stream().map(FileIdentity::path).collect(Collectors.toSet());
+            return new Preparation(
+                    new PagesAddress(reservation.host(), reservation.port(), pagesToken),
+                    new TargetFiles(false, comparedPaths, missing));
+        } catch (IOException e) {
+            throw new MoveFailed("bad-answer", link().node() + " sent an unreadable answer: " + e.getMessage());
+        }
+    }
+
+    /** Makes the host lay out the memory of the body. */
+    @Override
+    public void receiveImage(CapturedProcess captured) throws MoveFailed {
         earliestRunNanos = System.nanoTime() + clockLagNanos;
-        progress.phase(MovePhase.STREAM);
-        progress.bytesTotal(captured.pageRuns().bytes());
-        link.send(Frames.REBUILD, ImageCodec.capturedProcess(captured));
-        link.await(Frames.LAID_OUT, HostLink.STEP_TIMEOUT_MILLIS);
+        link().send(Frames.REBUILD, ImageCodec.capturedProcess(captured));
+        link().await(Frames.LAID_OUT, HostLink.STEP_TIMEOUT_MILLIS);
     }
 
-    /** Waits until the body is complete. */
-    void awaitReady() throws MoveFailed {
-        link.await(Frames.READY, HostLink.STEP_TIMEOUT_MILLIS);
+    @Override
+    public void receivePages(CapturedProcess captured) {
+        // the host receives the pages as a part of REBUILD
+    }
+
+    @Override
+    public void complete(CapturedProcess captured) throws MoveFailed {
+        link().await(Frames.READY, HostLink.STEP_TIMEOUT_MILLIS);
     }
 
     /**
      * Starts the body and waits until the host reports that the body runs. The move can still be rolled back after
      * this. The home node executes no call of the body before the commit, so the body has no visible effect.
      *
-     * @param pid pid of the process on the home node
      * @param watched signals that signalfds of the process read
      */
-    void run(int pid, long watched) throws MoveFailed {
-        progress.phase(MovePhase.COMMIT);
+    void run(long watched) throws MoveFailed {
         // The program's clocks must not go back. Normally the pause is already longer than their lag.
         for (long rest; (rest = earliestRunNanos - System.nanoTime()) > 0; ) {
             LockSupport.parkNanos(rest);
         }
         // WATCHED must come before RUN, because the body may send itself a signal for one of its signalfds.
-        link.send(Frames.WATCHED, Wire.writer().putLong(watched).putLong(0).payload());
+        link().send(Frames.WATCHED, Wire.writer().putLong(watched).putLong(0).payload());
         // The limits are read only now, because the program could change them until it was frozen.
-        link.send(Frames.RUN, Wire.limits(ResourceLimits.read(pid)));
-        link.await(Frames.RUNNING, HostLink.STEP_TIMEOUT_MILLIS);
+        link().send(Frames.RUN, Wire.limits(ResourceLimits.read(process.pid())));
+        link().await(Frames.RUNNING, HostLink.STEP_TIMEOUT_MILLIS);
         progress.programResumed();
         progress.phase(MovePhase.RESUME);
     }
 
+    /** Commits the move to this body, unless its host is known to be gone. */
+    void recordAsLiveCopy(ProcessImage image, Stage deputyStage) throws MoveFailed {
+        link().failIfHostGone();
+        context.journal().recordAway(process, process.epoch() + 1, image, location(deputyStage));
+    }
+
     /** Returns the location of the body for the journal. */
     Journal.AwayLocation location(Stage stage) {
-        return new Journal.AwayLocation(link.node(), link.reattachAddress(reattachToken), knownPaths, stage);
+        return new Journal.AwayLocation(link().node(), link().reattachAddress(reattachToken), comparedPaths, stage);
+    }
+
+    @Override
+    public boolean undo() {
+        return true; // a body has no effect before the commit
+    }
+
+    @Override
+    public void abandon(boolean committed) {
+        if (link == null) {
+            return;
+        }
+        if (committed && process.survives()) {
+            link.close(); // the repair connects to the body again
+        } else {
+            link.release(); // otherwise, a running body would wait for its home node until the timeout
+        }
+    }
+
+    @Override
+    public void close() {
+        // the link stays open for the calls of the body
     }
 }

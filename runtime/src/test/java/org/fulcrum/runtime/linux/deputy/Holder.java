@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.pages.PageScan;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -63,7 +64,7 @@ public final class Holder implements HomeProcess.CrashRecord {
     }
 
     private static PageRuns sendPages(HomeProcess process, ProcessImage image, int port) throws IOException {
-        PageRuns runs = process.changedPages(image, Map.of());
+        PageRuns runs = PageScan.changedPages(image.pid(), image.mappings(), Map.of());
         try (StreamSocket socket = StreamSocket.connect(InetAddress.getLoopbackAddress(), port, TIMEOUT_MILLIS)) {
             process.send(socket, runs, bytes -> {});
         }
