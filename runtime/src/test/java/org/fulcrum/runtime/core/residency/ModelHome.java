@@ -2,6 +2,7 @@ package org.fulcrum.runtime.core.residency;
 
 import java.util.Arrays;
 import java.util.Set;
+import org.fulcrum.runtime.core.residency.ModelThread.Outcome;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.OrderRefusedException;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The home node of the model, with its journal, its links to hosts and the deputy's loop. It also handles unrequested
  * messages from hosts. As in the product, {@link ResidencyMachine} and {@link Takeover} make the decisions.
- * {@link ModelMoves} performs the steps of the moves.
+ * {@link ModelMoves} starts the moves.
  */
 final class ModelHome {
     private static final String[] NODES = {"home", "n1", "n2", "n3"};
@@ -45,6 +46,7 @@ final class ModelHome {
     private final int[] queueLengths = new int[ModelWires.MAX_WIRES];
     private int expectedPages;
     int receivedImage;
+    boolean awaitsPages;
 
     ModelHome(World world) {
         this.world = world;
@@ -184,11 +186,11 @@ final class ModelHome {
     }
 
     boolean step(int choice) {
-        return up && moves.step(choice);
+        return up && moves.thread.step(choice);
     }
 
     boolean timeout() {
-        return up && moves.timeout();
+        return up && moves.thread.timeout();
     }
 
     /** Sends an order. Returns false if the link is known to be broken. */
@@ -211,16 +213,20 @@ final class ModelHome {
         mirror.markResultSent();
     }
 
-    /**
-     * Checks whether an awaited frame has arrived. Returns 1 if it has, 0 if it has not arrived yet, and -1 if it will
-     * not arrive.
-     */
-    int awaitFrame(int link, int type) {
+    /** Makes a link the link of the live copy, and executes its calls. */
+    void serveBody(int link) {
+        setReadByLoop(link, true);
+        bodyLink = link;
+        startServing(link);
+    }
+
+    /** Checks whether an awaited frame has arrived, may still arrive, or will not arrive. */
+    Outcome awaitFrame(int link, int type) {
         while (true) {
             long frame;
             if (readByLoop[link]) {
                 if (queueLengths[link] == 0) {
-                    return 0;
+                    return Outcome.WAITING;
                 }
                 frame = queue[link * MAX_QUEUED];
                 System.arraycopy(queue, link * MAX_QUEUED + 1, queue, link * MAX_QUEUED, --queueLengths[link]);
@@ -228,21 +234,21 @@ final class ModelHome {
                 frame = wires.take(link, ModelWires.HOME);
                 handleMessageFrame(link, ModelWires.type(frame));
             } else {
-                return wires.isAtEnd(link, ModelWires.HOME) ? -1 : 0;
+                return wires.isAtEnd(link, ModelWires.HOME) ? Outcome.FAILED : Outcome.WAITING;
             }
             int receivedType = ModelWires.type(frame);
             if (receivedType == BROKEN) {
-                return -1;
+                return Outcome.FAILED;
             }
             if (world.rules.contains(Rule.ANSWERS_ARE_NUMBERED) && ModelWires.order(frame) != orderNumbers[link]) {
                 continue;
             }
             if (receivedType == type) {
                 answerValue = ModelWires.value(frame);
-                return 1;
+                return Outcome.DONE;
             }
             if (receivedType == Frame.FAILED || receivedType == Frame.REFUSED) {
-                return -1;
+                return Outcome.FAILED;
             }
         }
     }
@@ -261,7 +267,7 @@ final class ModelHome {
     }
 
     boolean receivePages(int target, int image) {
-        if (!up || target != expectedPages || !moves.awaitsPages()) {
+        if (!up || target != expectedPages || !awaitsPages) {
             return false;
         }
         receivedImage = image;

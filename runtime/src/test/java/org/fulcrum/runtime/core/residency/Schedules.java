@@ -3,6 +3,7 @@ package org.fulcrum.runtime.core.residency;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.fulcrum.runtime.core.residency.World.Step;
@@ -58,15 +59,18 @@ final class Schedules {
         length = 0;
         chooseFaults(random.nextInt());
         int tries = TRIES_PER_STEP * (20 + random.nextInt(MAX_STEPS - 20));
-        for (int i = 0; i < tries && world.violation() == null; i++) {
+        world.run(() -> {
+            if (length == tries) {
+                return false;
+            }
             long drawn = random.nextLong();
             Step step = weightedSteps[(int) ((drawn >>> 32) * weightSum >>> 32)];
             int choice = (int) drawn & 0xfff;
             steps[length] = step; // an impossible step is also stored, because it counts as waiting
             choices[length++] = choice;
             stepsTaken += world.step(step, choice) ? 1 : 0;
-        }
-        world.settle();
+            return true;
+        });
         return world.violation();
     }
 
@@ -87,13 +91,15 @@ final class Schedules {
 
     private @Nullable String replay(List<ScheduledStep> schedule) {
         world.reset();
-        for (ScheduledStep t : schedule) {
-            world.step(t.step(), t.choice());
-            if (world.violation() != null) {
-                break;
+        Iterator<ScheduledStep> remaining = schedule.iterator();
+        world.run(() -> {
+            if (!remaining.hasNext()) {
+                return false;
             }
-        }
-        world.settle();
+            ScheduledStep next = remaining.next();
+            world.step(next.step(), next.choice());
+            return true;
+        });
         return world.violation();
     }
 

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.core.residency;
 
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class World {
     /** An event of the model. The number after it in a schedule selects one of its possibilities. */
     enum Step {
-        MOVE_STEP(14),
+        MOVE_STEP(20),
         LOOP_STEP(10),
         HOST_READS(16),
         HOST_EXECUTES_ORDER(8),
@@ -85,6 +86,9 @@ final class World {
     int effects;
     boolean lost;
     private int slowWire;
+    private BooleanSupplier schedule = () -> false;
+    private int settlingTurns;
+    private boolean hasEnded;
     private @Nullable String violation;
 
     World(EnumSet<Rule> rules) {
@@ -281,23 +285,40 @@ final class World {
         }
     }
 
-    /** Performs all pending steps without further faults, and then checks the final state. */
-    void settle() {
-        home.startRuntime();
-        int turns = 0;
-        while (violation == null && (performPendingSteps() || expireTimeouts(turns))) {
-            if (++turns == MAX_SETTLING_TURNS) {
-                check(false, "events never end");
+    /**
+     * Performs a schedule. Then performs all pending steps without further faults, and checks the final state.
+     *
+     * @param nextStep performs the next step of the schedule; returns false at its end
+     */
+    void run(BooleanSupplier nextStep) {
+        schedule = nextStep;
+        settlingTurns = 0;
+        hasEnded = false;
+        while (!hasEnded) {
+            if (!home.moves.thread.runTask()) {
+                advance();
             }
-        }
-        if (violation == null) {
-            checkFinalState();
         }
     }
 
+    /** Lets the next events happen. Returns false if the run has ended. */
+    boolean advance() {
+        hasEnded = hasEnded || violation != null || !(settlingTurns == 0 && schedule.getAsBoolean() || settle());
+        return !hasEnded;
+    }
+
+    private boolean settle() {
+        check(++settlingTurns < MAX_SETTLING_TURNS, "events never end");
+        // After a step of the move, its thread must continue to the next action before other events happen.
+        if (home.startRuntime() || step(Step.MOVE_STEP, 1) || performPendingSteps() || expireTimeouts(settlingTurns)) {
+            return true;
+        }
+        checkFinalState();
+        return false;
+    }
+
     private boolean performPendingSteps() {
-        boolean any = step(Step.MOVE_STEP, 1);
-        any |= step(Step.LOOP_STEP, 0);
+        boolean any = step(Step.LOOP_STEP, 0);
         any |= step(Step.MIRROR_EXECUTES_CALL, 0);
         any |= step(Step.HOME_CHECKS_ORIGINAL, 0);
         for (int w = 0; w < wires.wireCount(); w++) {
