@@ -166,10 +166,7 @@ public final class GossipCodec {
         for (int i = 0; i < count; i++) {
             window.add(read(in));
         }
-        if (in.hasRemaining()) {
-            throw new WireException(in.remaining() + " unexpected bytes after the gossip window");
-        }
-        return window;
+        return window; // a later release may have appended fields after the entries
     }
 
     private static FrameHeader header(ByteBuffer in) throws WireException {

@@ -12,8 +12,8 @@ import java.util.function.ToIntFunction;
 
 /**
  * Layout of one type of message on the wire: a version byte, then the fields in the order in which the writer writes
- * them. New fields are only appended, and each change raises the version. A reader refuses versions that it does not
- * know.
+ * them. New fields are only appended, and each change raises the version. If a message has a later version, the reader
+ * reads the fields that it knows and skips the rest. Any other change needs a new message number.
  */
 final class MessageLayout<T> extends Serializer<T> {
     private final int minVersion;
@@ -56,10 +56,14 @@ final class MessageLayout<T> extends Serializer<T> {
     @Override
     public T read(Kryo kryo, Input in, Class<? extends T> type) {
         int found = in.readByteUnsigned();
-        if (found < minVersion || found > maxVersion) {
+        if (found < minVersion) {
             throw new KryoException(type.getSimpleName() + " has version " + found + ", but this node knows only "
                     + (minVersion == maxVersion ? "version " : "versions " + minVersion + " to ") + maxVersion);
         }
-        return reader.apply(in, found);
+        T message = reader.apply(in, Math.min(found, maxVersion));
+        if (found > maxVersion) {
+            in.setPosition(in.limit());
+        }
+        return message;
     }
 }

@@ -17,8 +17,8 @@ import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.Verdict;
 
 /**
- * Encodes and decodes records that are parts of several messages. These records have no version of their own: a change
- * of their layout needs a new version of each message that contains them.
+ * Encodes and decodes records that are parts of several messages. Their layouts must not change. A new field goes to
+ * the end of each message that contains the record.
  */
 final class WireParts {
     private static final List<Reason.Severity> SEVERITIES = List.of(Reason.Severity.values());

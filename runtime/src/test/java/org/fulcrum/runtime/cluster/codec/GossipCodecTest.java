@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -240,5 +242,13 @@ class GossipCodecTest {
                         .getFirst()
                         .gossipEntry()
                         .ageMillis());
+    }
+
+    @Test
+    void fieldsAfterTheEntriesAreSkipped() throws WireException {
+        byte[] whole = golden();
+        byte[] later = Arrays.copyOf(whole, whole.length + 5);
+        ByteBuffer.wrap(later).order(ByteOrder.LITTLE_ENDIAN).putInt(4, later.length - FrameHeader.BYTES);
+        assertEquals(GossipCodec.decode(whole, 0, whole.length), GossipCodec.decode(later, 0, later.length));
     }
 }

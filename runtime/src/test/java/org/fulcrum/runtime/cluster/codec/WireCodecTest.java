@@ -12,6 +12,7 @@ import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
@@ -110,12 +111,12 @@ class WireCodecTest {
     }
 
     @Test
-    void errorNamesTheUnknownNewerVersion() throws Exception {
+    void errorNamesTheVersionThatIsTooOld() throws Exception {
         byte[] bytes = codec.encode(new ControlMessage.MoveAccepted(1));
-        bytes[1] = 9;
+        bytes[1] = 0;
         WireException refused = assertThrows(WireException.class, () -> codec.decode(bytes, 0, bytes.length));
         assertTrue(String.valueOf(refused.getMessage())
-                .contains("Accepted has version 9, but this node knows only version 1"));
+                .contains("Accepted has version 0, but this node knows only version 1"));
     }
 
     @Test
@@ -125,5 +126,19 @@ class WireCodecTest {
         byte[] larger = new byte[bytes.length + 20];
         System.arraycopy(bytes, 0, larger, 10, bytes.length);
         assertEquals(message, codec.decode(larger, 10, bytes.length));
+    }
+
+    @Test
+    void fieldsOfALaterVersionAreSkipped() throws Exception {
+        Map<Byte, byte[]> latestByNumber = new HashMap<>();
+        for (ControlMessage message : Samples.all().values()) {
+            byte[] bytes = codec.encode(message);
+            latestByNumber.merge(bytes[0], bytes, (a, b) -> a[1] >= b[1] ? a : b);
+        }
+        for (byte[] bytes : latestByNumber.values()) {
+            byte[] later = Arrays.copyOf(bytes, bytes.length + 5);
+            later[1]++;
+            assertEquals(codec.decode(bytes, 0, bytes.length), codec.decode(later, 0, later.length));
+        }
     }
 }
