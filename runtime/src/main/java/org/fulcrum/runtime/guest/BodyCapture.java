@@ -13,6 +13,7 @@ import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
 import org.fulcrum.runtime.guest.running.Session;
 import org.fulcrum.runtime.linux.body.Body;
+import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.SleepTimes;
 import org.fulcrum.runtime.platform.CapturedProcess;
@@ -103,7 +104,7 @@ final class BodyCapture {
             if (runs == null || target == null) {
                 throw new IOException("the process is not captured, or the target node is not connected");
             }
-            body.send(target.socket(), runs, done -> {});
+            body.send(target.socket(), new PageRound(runs, true), done -> {});
         }
         host.reached(HostFaultPoint.SOURCE_SENT);
         command.answer(Frames.PAGES_SENT, new byte[0]);

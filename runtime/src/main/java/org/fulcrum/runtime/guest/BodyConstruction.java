@@ -197,7 +197,7 @@ final class BodyConstruction {
         command.answer(Frames.LAID_OUT, new byte[0]);
         try (FrameStream source =
                 CommandQueue.await(pagesStream, PAGES_TIMEOUT_MILLIS, "the memory pages did not arrive")) {
-            b.receive(source.socket(), image.pageRuns(), done -> {});
+            b.receive(source.socket());
         }
         pagesStream = new CompletableFuture<>(); // frees the buffers of the stream
         host.reached(HostFaultPoint.TARGET_RECEIVED);

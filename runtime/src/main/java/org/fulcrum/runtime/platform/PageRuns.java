@@ -78,6 +78,29 @@ public final class PageRuns implements Iterable<PageRun> {
         return new Reader(encoded);
     }
 
+    /** Returns the pages that are in this or another sequence, each once, sorted by address. */
+    public PageRuns union(PageRuns other) {
+        // Sorting starts and ends separately does not change which pages are covered, and needs no object per range.
+        long[] starts = Stream.concat(stream(), other.stream())
+                .mapToLong(PageRun::start)
+                .sorted()
+                .toArray();
+        long[] ends = Stream.concat(stream(), other.stream())
+                .mapToLong(PageRun::end)
+                .sorted()
+                .toArray();
+        Builder union = new Builder();
+        for (int i = 0; i < starts.length; i++) {
+            union.add(i == 0 ? starts[i] : Math.max(starts[i], ends[i - 1]), ends[i]);
+        }
+        return union.build();
+    }
+
+    /** Returns whether each page of another sequence is also in this sequence. */
+    public boolean containsAll(PageRuns other) {
+        return equals(other) || union(other).bytes == union(NONE).bytes;
+    }
+
     /** Returns the ranges as a stream. */
     public Stream<PageRun> stream() {
         return StreamSupport.stream(spliterator(), false);

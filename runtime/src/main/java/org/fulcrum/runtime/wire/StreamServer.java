@@ -218,7 +218,6 @@ public final class StreamServer implements AutoCloseable {
         String number = reader.string(MAX_TOKEN_BYTES);
         int purpose = reader.u8();
         boolean endsTls = reader.remaining() > 0 && reader.bool() && client.mayEndTls(stream, purpose);
-        reader.requireEnd();
         Acceptor acceptor;
         try {
             acceptor = findAcceptor(stream, number, purpose);

@@ -5,7 +5,6 @@ import java.util.List;
 import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
-import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.platform.BodyLayout;
 import org.fulcrum.runtime.platform.FileIdentity;
@@ -14,7 +13,7 @@ import org.fulcrum.runtime.security.Identity;
 
 /**
  * Encodes and decodes the frames of a move, except images ({@link ImageCodec}) and pages. Numbers are little-endian.
- * Fields have the same order as in the records. Thread-safe.
+ * Fields have the same order as in the records. Readers ignore fields that a later release has appended. Thread-safe.
  */
 public final class Wire {
     static final int MAX_TEXT_BYTES = 8192;
@@ -49,7 +48,7 @@ public final class Wire {
     /** Decodes the payload of REATTACHED. A host of release 0.1 sends no version. */
     public static Reattached reattached(byte[] payload) throws FrameException {
         FrameReader r = new FrameReader(payload);
-        return new Reattached(r.bool(), r.remaining() > 0 ? r.u8() : NodeRelease.V0_1.maxProtocol());
+        return new Reattached(r.bool(), r.remaining() > 0 ? r.u8() : Release01Frames.PROTOCOL);
     }
 
     /** Encodes one text, of which at most 2,000 characters are kept. */
@@ -206,7 +205,6 @@ public final class Wire {
         for (int i = count(r, 8); i > 0; i--) {
             limits.add(r.int64());
         }
-        r.requireEnd();
         return limits;
     }
 

@@ -3,17 +3,22 @@ package org.fulcrum.runtime.wire;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
@@ -126,7 +131,7 @@ class WireTest {
     @Property
     void truncatedImageIsRejected(@ForAll @IntRange(min = 0, max = 2900) int length) {
         byte[] complete = ImageCodec.capturedProcess(createCapturedProcess());
-        byte[] truncated = java.util.Arrays.copyOf(complete, Math.min(length, complete.length - 1));
+        byte[] truncated = Arrays.copyOf(complete, Math.min(length, complete.length - 1));
         assertThrows(IOException.class, () -> ImageCodec.capturedProcess(new FrameReader(truncated)));
     }
 
@@ -149,5 +154,57 @@ class WireTest {
         assertEquals(new Wire.Reattached(true, 2), Wire.reattached(new byte[] {1}));
         Wire.Reattached later = new Wire.Reattached(false, 200);
         assertEquals(later, Wire.reattached(Wire.reattached(later)));
+    }
+
+    private record Section(int tag, boolean required, byte[] content) {}
+
+    /** Decodes the sample image after a change to its list of sections. */
+    private static CapturedProcess decodeChanged(Consumer<List<Section>> change) throws FrameException {
+        FrameReader r = new FrameReader(ImageCodec.capturedProcess(createCapturedProcess()));
+        List<Section> sections = new ArrayList<>();
+        for (int i = r.u16(); i > 0; i--) {
+            sections.add(new Section(r.u16(), r.bool(), r.bytes(ImageCodec.MAX_BYTES)));
+        }
+        change.accept(sections);
+        FrameWriter w = Wire.writer().putU16(sections.size());
+        sections.forEach(s -> w.putU16(s.tag()).putBoolean(s.required()).putBytes(s.content()));
+        return ImageCodec.capturedProcess(new FrameReader(w.payload()));
+    }
+
+    private static void assertRefused(String message, Consumer<List<Section>> change) {
+        String actual = String.valueOf(
+                assertThrows(FrameException.class, () -> decodeChanged(change)).getMessage());
+        assertTrue(actual.contains(message), actual);
+    }
+
+    @Test
+    void unknownOptionalSectionsAndAppendedFieldsAreSkippedInAnyOrder() throws FrameException {
+        CapturedProcess decoded = decodeChanged(sections -> {
+            sections.replaceAll(s ->
+                    new Section(s.tag(), s.required(), Arrays.copyOf(s.content(), s.content().length + 3)));
+            sections.add(new Section(999, false, new byte[7]));
+            Collections.reverse(sections);
+        });
+        assertArrayEquals(ImageCodec.capturedProcess(createCapturedProcess()), ImageCodec.capturedProcess(decoded));
+    }
+
+    @Test
+    void imageWithUnknownMissingOrRepeatedRequiredSectionIsRefused() {
+        assertRefused("requires section 999", sections -> sections.add(new Section(999, true, new byte[0])));
+        assertRefused("lacks section 1", List::removeFirst);
+        assertRefused("section 1 twice", sections -> sections.add(sections.getFirst()));
+    }
+
+    @Test
+    void imageWithoutOptionalSectionsIsDecoded() throws FrameException {
+        assertEquals(
+                ProcessUsage.NONE,
+                decodeChanged(sections -> sections.removeIf(s -> !s.required())).usage());
+    }
+
+    @Test
+    void fieldsAfterTheLimitsAreSkipped() throws FrameException {
+        byte[] limits = Wire.limits(List.of(1L, 2L));
+        assertEquals(List.of(1L, 2L), Wire.limits(new FrameReader(Arrays.copyOf(limits, limits.length + 3))));
     }
 }

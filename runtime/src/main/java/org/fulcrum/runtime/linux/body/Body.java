@@ -23,6 +23,7 @@ import org.fulcrum.runtime.linux.memory.FileViews;
 import org.fulcrum.runtime.linux.memory.HugePages;
 import org.fulcrum.runtime.linux.memory.MemoryLayout;
 import org.fulcrum.runtime.linux.memory.MemoryViews;
+import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.memory.PageTransferRunner;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
@@ -169,13 +170,14 @@ public final class Body implements AutoCloseable {
     }
 
     /** Receives pages over a socket of this runtime. The body gets a copy of the socket for the transfer. */
-    public void receive(StreamSocket socket, PageRuns runs, LongConsumer progress) throws IOException {
-        PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.RECEIVE, runs, progress);
+    public void receive(StreamSocket socket) throws IOException {
+        MemoryLayout memory = Objects.requireNonNull(layout, "the body has no memory mappings yet");
+        PageTransferRunner.receive(tracer, process, socket, () -> PageRound.read(socket), memory, done -> {});
     }
 
-    /** Sends pages over a socket of this runtime. The body gets a copy of the socket for the transfer. */
-    public void send(StreamSocket socket, PageRuns runs, LongConsumer progress) throws IOException {
-        PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.SEND, runs, progress);
+    /** Sends a round of pages over a socket of this runtime. The body gets a copy of the socket for the transfer. */
+    public void send(StreamSocket socket, PageRound round, LongConsumer progress) throws IOException {
+        PageTransferRunner.send(tracer, process, socket, round, progress);
     }
 
     /**

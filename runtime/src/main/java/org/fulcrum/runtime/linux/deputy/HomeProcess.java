@@ -12,6 +12,7 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.memory.MemoryDescriptors;
+import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.memory.PageTransferRunner;
 import org.fulcrum.runtime.linux.net.RuntimeSockets;
 import org.fulcrum.runtime.linux.net.StreamSocket;
@@ -331,9 +332,9 @@ public final class HomeProcess implements AutoCloseable {
         restoreThreads(state);
     }
 
-    /** Sends pages of the process to the host. */
-    public void send(StreamSocket socket, PageRuns runs, LongConsumer progress) throws IOException {
-        PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.SEND, runs, progress);
+    /** Sends a round of pages of the process to the host. */
+    public void send(StreamSocket socket, PageRound round, LongConsumer progress) throws IOException {
+        PageTransferRunner.send(tracer, process, socket, round, progress);
     }
 
     /** Creates the sockets and the thread that the deputy needs. If this fails, the program can still resume. */
@@ -458,9 +459,8 @@ public final class HomeProcess implements AutoCloseable {
     }
 
     /** Receives the body's pages into the mappings that {@link #layOut} has created. */
-    public void receive(StreamSocket socket, LongConsumer progress) throws IOException {
-        PageRuns destination = tracer.call(rebuild()::destination);
-        PageTransferRunner.run(tracer, process, socket, PageTransferRunner.Direction.RECEIVE, destination, progress);
+    public void receive(StreamSocket socket, PageRound.Headers headers, LongConsumer progress) throws IOException {
+        PageTransferRunner.receive(tracer, process, socket, headers, rebuild().layout(), progress);
     }
 
     /** Gives the mappings their final protections and files. All pages must have arrived. */

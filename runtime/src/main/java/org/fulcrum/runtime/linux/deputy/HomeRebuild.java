@@ -45,9 +45,9 @@ final class HomeRebuild {
         layout.createMappings(Optional.empty(), views);
     }
 
-    /** Returns the addresses that receive the body's pages. */
-    PageRuns destination() {
-        return layout.destination();
+    /** Returns the layout that receives the body's pages. */
+    MemoryLayout layout() {
+        return layout;
     }
 
     /** Gives the mappings their final protections and files. All pages must have arrived. */

@@ -155,9 +155,14 @@ public final class MemoryLayout {
                         .toList());
     }
 
-    /** Returns the address ranges that will receive the pages. */
-    public PageRuns destination() {
-        return sealed.destination(runs);
+    /** Returns the pages that the image lists. Any thread may call this method. */
+    PageRuns announcedPages() {
+        return runs;
+    }
+
+    /** Returns the address ranges that will receive the pages of a round. */
+    PageRuns destination(PageRuns round) {
+        return sealed.destination(round);
     }
 
     private static Step protect(ProtectionOverrides.ProtectedRange o, int protection) {

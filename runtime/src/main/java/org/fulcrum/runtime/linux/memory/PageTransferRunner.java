@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux.memory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.sys.KernelException;
@@ -19,14 +20,46 @@ public final class PageTransferRunner {
     static final int STALL_MILLIS = 15_000;
 
     /** Whether the process sends or receives. */
-    public enum Direction {
+    private enum Direction {
         SEND,
         RECEIVE
     }
 
     private PageTransferRunner() {}
 
-    public static void run(
+    /** Sends one round: its header, and then its pages. */
+    public static void send(
+            Tracer tracer, TracedProcess process, StreamSocket socket, PageRound round, LongConsumer progress)
+            throws IOException {
+        setTimeouts(socket);
+        round.write(socket);
+        run(tracer, process, socket, Direction.SEND, round.ranges(), progress);
+    }
+
+    /** Receives all rounds into the memory of a layout. {@code progress} receives the bytes of all rounds so far. */
+    public static void receive(
+            Tracer tracer,
+            TracedProcess process,
+            StreamSocket socket,
+            PageRound.Headers headers,
+            MemoryLayout layout,
+            LongConsumer progress)
+            throws IOException {
+        setTimeouts(socket);
+        AtomicLong totalBytes = new AtomicLong();
+        PageRound.receiveAll(layout.announcedPages(), headers, ranges -> {
+            long earlierBytes = totalBytes.getAndAdd(ranges.bytes());
+            PageRuns destination = tracer.call(() -> layout.destination(ranges));
+            run(tracer, process, socket, Direction.RECEIVE, destination, done -> progress.accept(earlierBytes + done));
+        });
+    }
+
+    private static void setTimeouts(StreamSocket socket) throws IOException {
+        socket.timeout(STALL_MILLIS);
+        socket.peerTimeout(STALL_MILLIS);
+    }
+
+    private static void run(
             Tracer tracer,
             TracedProcess process,
             StreamSocket socket,
@@ -34,8 +67,6 @@ public final class PageTransferRunner {
             PageRuns runs,
             LongConsumer progress)
             throws IOException {
-        socket.timeout(STALL_MILLIS);
-        socket.peerTimeout(STALL_MILLIS);
         PageRelay.Transfer transfer =
                 processEnd -> runInProcess(tracer, process, processEnd, direction, runs, progress);
         if (socket.isEncrypted()) {

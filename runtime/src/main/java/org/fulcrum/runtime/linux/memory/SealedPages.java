@@ -62,6 +62,7 @@ public final class SealedPages {
         if (longest == 0) {
             return runs;
         }
+        close(); // the buffer of an earlier round
         destinationBytes = longest;
         destination = process.callOrThrow(
                 process.leader(),

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.HostFrames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
@@ -105,6 +106,16 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     /** Sets the version of the protocol in which the host serves the body. */
     public void setProtocol(int version) {
         protocol = version;
+    }
+
+    /** Returns whether this release speaks the protocol of the host. Otherwise, the program can only come home. */
+    public boolean hasCommonProtocol() {
+        return NodeRelease.CURRENT.speaks(protocol);
+    }
+
+    /** Returns the decoder for the protocol of the host. */
+    public HostFrames frames() {
+        return HostFrames.of(protocol);
     }
 
     /** Sets whether a deputy loop reads the stream. */
@@ -252,7 +263,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
         send(Frames.STOP, Wire.texts(List.copyOf(missing)));
         try {
             FrameReader image = new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS));
-            CapturedProcess sent = ImageCodec.capturedProcess(image, protocol);
+            CapturedProcess sent = frames().image(image);
             return new CapturedProcess(
                     HostImage.checked(pid, sent.image(), before, server.isFromOtherSite(stream)),
                     sent.pageRuns(),

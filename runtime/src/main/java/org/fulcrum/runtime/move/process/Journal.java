@@ -28,6 +28,7 @@ import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.wire.ImageCodec;
+import org.fulcrum.runtime.wire.UntaggedImage;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,10 +43,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class Journal {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
-    private static final int VERSION = 3;
-
-    /** Older file version that can still be read. Its files lack the scheduling settings of the threads. */
-    private static final int EARLIER_VERSION = 2;
+    private static final int VERSION = 4;
+    /** Older file version that can still be read. Its image has no sections. */
+    private static final int UNTAGGED_VERSION = 3;
+    /** Oldest file version that can still be read. Its image also lacks the scheduling settings of the threads. */
+    private static final int MIN_VERSION = 2;
 
     private static final int MAX_NAME_BYTES = 256;
     private static final int MAX_WORDS_BYTES = 4096;
@@ -261,7 +263,7 @@ public final class Journal {
     private static Entry decode(byte[] bytes) throws IOException {
         FrameReader r = new FrameReader(bytes);
         int version = r.u8();
-        if (version != VERSION && version != EARLIER_VERSION) {
+        if (version < MIN_VERSION || version > VERSION) {
             throw new IOException("this release cannot read version " + version);
         }
         Takeover.Entry kind = kind(r.u8());
@@ -271,7 +273,10 @@ public final class Journal {
         int gid = r.int32();
         long epoch = r.int64();
         CpuFeatures withheld = WithheldCpuVariable.parse(r.string(MAX_WORDS_BYTES));
-        ProcessImage image = ImageCodec.journalImage(new FrameReader(r.bytes(MAX_RECORD_BYTES)), version == VERSION);
+        FrameReader stored = new FrameReader(r.bytes(MAX_RECORD_BYTES));
+        ProcessImage image = version == VERSION
+                ? ImageCodec.journalImage(stored)
+                : UntaggedImage.ofJournal(stored, version == UNTAGGED_VERSION);
         AwayLocation away = r.bool() ? readLocation(r) : null;
         r.requireEnd();
         return new Entry(kind, pid, start, uid, gid, epoch, withheld, image, away);

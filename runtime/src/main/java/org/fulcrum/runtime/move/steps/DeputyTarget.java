@@ -11,6 +11,7 @@ import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.trace.TraceeEnded;
 import org.fulcrum.runtime.log.Failures;
@@ -104,7 +105,8 @@ final class DeputyTarget implements MoveTarget {
         try {
             stopped().layOut(localImage(captured.image()), captured.pageRuns());
             try (FrameStream pages = pagesStream.get(HostLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
-                stopped().receive(pages.socket(), progress::bytesDone);
+                PageRound.Headers headers = () -> away.link().frames().pageRound(pages.socket(), captured.pageRuns());
+                stopped().receive(pages.socket(), headers, progress::bytesDone);
             }
         } catch (IOException | ExecutionException | TimeoutException e) {
             throw new MoveFailed(

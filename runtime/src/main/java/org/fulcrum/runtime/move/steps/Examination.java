@@ -94,6 +94,11 @@ public final class Examination {
             Limits.ofHome(nodeName, awayCount.getAsLong() - 1)
                     .ifPresent(reasons::add); // the process itself counts already
         }
+        ManagedProcess.Away away = process.away();
+        if (away != null && !away.link().hasCommonProtocol()) {
+            reasons.add(Finding.OTHER_RELEASE.blocker(
+                    process.node() + " runs another release, so the program can only come home"));
+        }
         if (process.wasPrivilegedAtOrder()) {
             reasons.add(privilegedReason(process, order.motive().isPresent() || !peers.isInLocalSite(node)));
         }

@@ -5,6 +5,7 @@ import java.util.Objects;
 import org.fulcrum.runtime.capture.CaptureSequence;
 import org.fulcrum.runtime.capture.StoppedProcess;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.CommandLine;
 import org.fulcrum.runtime.linux.state.UsageReader;
@@ -107,7 +108,10 @@ final class HomeSource implements MoveSource, StoppedProcess {
     @Override
     public void sendPages(PageRuns pages) throws MoveFailed {
         try {
-            frozen().send(Objects.requireNonNull(pagesStream).socket(), pages, progress::bytesDone);
+            frozen().send(
+                            Objects.requireNonNull(pagesStream).socket(),
+                            new PageRound(pages, true),
+                            progress::bytesDone);
         } catch (IOException e) {
             throw new MoveFailed("pages", "cannot send the memory to " + progress.to() + ": " + e.getMessage());
         }

@@ -230,7 +230,7 @@ public final class Recovery {
             away.thaw();
         }
         preventWrites(process, link);
-        if (!NodeRelease.CURRENT.speaks(host.protocol())) {
+        if (!link.hasCommonProtocol()) {
             link.control(
                     Frames.NEED_HOME,
                     0,

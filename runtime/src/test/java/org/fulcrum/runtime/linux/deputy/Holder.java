@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.pages.PageScan;
 import org.fulcrum.runtime.platform.PageRuns;
@@ -66,7 +67,7 @@ public final class Holder implements HomeProcess.CrashRecord {
     private static PageRuns sendPages(HomeProcess process, ProcessImage image, int port) throws IOException {
         PageRuns runs = PageScan.changedPages(image.pid(), image.mappings(), Map.of());
         try (StreamSocket socket = StreamSocket.connect(InetAddress.getLoopbackAddress(), port, TIMEOUT_MILLIS)) {
-            process.send(socket, runs, bytes -> {});
+            process.send(socket, new PageRound(runs, true), bytes -> {});
         }
         return runs;
     }
@@ -80,7 +81,7 @@ public final class Holder implements HomeProcess.CrashRecord {
         HomeProcess returning = HomeProcess.unpark(deputy, image);
         returning.layOut(image, runs);
         try (StreamSocket socket = StreamSocket.connect(InetAddress.getLoopbackAddress(), port, TIMEOUT_MILLIS)) {
-            returning.receive(socket, bytes -> {});
+            returning.receive(socket, () -> PageRound.read(socket), bytes -> {});
         }
         returning.finishMemory();
         returning.resume(image, ProcessUsage.NONE, new HomeProcess.CrashRecord() {
@@ -101,7 +102,7 @@ public final class Holder implements HomeProcess.CrashRecord {
     }
 
     static ProcessImage readRecord(Path recordFile) throws IOException {
-        return ImageCodec.journalImage(new FrameReader(Files.readAllBytes(recordFile)), true);
+        return ImageCodec.journalImage(new FrameReader(Files.readAllBytes(recordFile)));
     }
 
     @Override

@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
+import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.Takeover;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
@@ -50,6 +54,21 @@ class JournalTest {
         return ImageCodec.journalImage(image);
     }
 
+    /** Encodes the same image as {@link #encodeImage} in version 2, which has no sections. */
+    private static byte[] encodeUntaggedImage() {
+        FrameWriter w = Wire.writer().putInt(PID).putLong(1L << 40).putInt(64);
+        w.putInt(1).putInt(PID); // one thread
+        for (int i = 0; i < Registers.COUNT; i++) {
+            w.putLong(0);
+        }
+        w.putBytes(new byte[8]).putLong(5); // extended state, signal mask
+        w.putLong(0).putInt(0).putLong(0); // rseq
+        w.putLong(0).putLong(0).putLong(0); // robust list, address of the tid
+        w.putLong(0).putInt(0).putLong(0).putInt(0); // alternate stack, pending signals
+        w.putInt(0).putInt(0).putInt(0).putInt(0).putInt(0); // mappings, actions, bounds, auxv, signals
+        return w.putString("x").putInt(0).putInt(0).payload(); // name, pages, whole mappings
+    }
+
     /** Encodes an entry. The fields have the order of version 2, which release 0.0 writes. */
     private static byte[] encodeEntry(int version, byte[] image) {
         return Wire.writer()
@@ -77,11 +96,29 @@ class JournalTest {
     @Test
     void entryOfRelease0_0IsReadCompletely() throws IOException {
         byte[] current = encodeImage();
-        Journal.Entry previous = read(encodeEntry(2, Arrays.copyOf(current, current.length - VERSION_3_BYTES)));
+        Journal.Entry previous = read(encodeEntry(2, encodeUntaggedImage()));
         assertEquals(123, previous.startTicks());
         assertEquals(7, previous.epoch());
         assertArrayEquals(current, ImageCodec.journalImage(previous.image()));
         assertEquals(
-                previous.image().tids(), read(encodeEntry(3, current)).image().tids());
+                previous.image().tids(), read(encodeEntry(4, current)).image().tids());
+    }
+
+    @Test
+    void entryOfRelease0_1IsReadAndWrittenAgainInTheCurrentVersion() throws IOException {
+        byte[] earlier = encodeUntaggedImage();
+        ByteBuffer image = ByteBuffer.allocate(earlier.length + VERSION_3_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        image.put(earlier).putInt(0).putInt(0).putLong(50_000).putLong(77);
+        Journal.Entry entry = read(encodeEntry(3, image.array()));
+
+        Journal journal = new Journal(directory);
+        ManagedProcess process = new ManagedProcess(new ProcessKey("n1", PID), entry, ProcessTerms.DEFAULT);
+        journal.crashRecord(process, entry.epoch()).saveUndo(entry.image());
+
+        assertEquals(4, Files.readAllBytes(directory.resolve("journal/" + PID))[0]);
+        ProcessImage stored = journal.read(PID).image();
+        assertEquals(5, stored.threads().getFirst().signalMask());
+        assertEquals(50_000, stored.threads().getFirst().scheduling().timerSlackNanos());
+        assertEquals(77, stored.clockNanos());
     }
 }
