@@ -23,18 +23,23 @@ public record MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive, Stri
     /**
      * Reason for a move that a node orders automatically, and what the node expects of the move.
      *
+     * @param cause cause of the move; decisions depend on this code
      * @param reason reason as one line for people, at most {@value #MAX_REASON_CHARS} characters
-     * @param expectedPace expected speed of the process at the target, in seconds of its work per second. The value is
-     *     0 when the move is not meant to make the process faster
+     * @param expectedPace speed that the target must offer the process, in seconds of its work per second
      * @param cpuDemand number of processors that the process would use
      */
-    public record Motive(String reason, double expectedPace, double cpuDemand) {
+    public record Motive(MoveCause cause, String reason, double expectedPace, double cpuDemand) {
         /** Max length of the reason, characters. */
         public static final int MAX_REASON_CHARS = 300;
 
         /** Shortens a reason that is too long. */
         public Motive {
             reason = PlainText.shortened(reason, MAX_REASON_CHARS);
+        }
+
+        /** Returns a copy with another cause. */
+        public Motive withCause(MoveCause other) {
+            return new Motive(other, reason, expectedPace, cpuDemand);
         }
     }
 
@@ -51,5 +56,10 @@ public record MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive, Stri
     /** Returns a copy of this order with the person or node that gave it. */
     public MoveOrder withAskedBy(String asker) {
         return new MoveOrder(allowsCpuMismatch, motive, asker);
+    }
+
+    /** Returns the cause of the ordered move. */
+    public MoveCause cause() {
+        return motive.map(Motive::cause).orElse(MoveCause.ORDER);
     }
 }

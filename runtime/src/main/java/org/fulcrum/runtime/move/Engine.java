@@ -161,7 +161,8 @@ public interface Engine {
     void onNewDescendant(Consumer<ProcessKey> listener);
 
     /**
-     * Sets the listener that receives the {@link MoveCause} and the result of each move. The listener must not block.
+     * Sets the listener that receives the word of the {@code MoveCause} and the result of each move. The listener must
+     * not block.
      */
     void onMoveEnd(BiConsumer<String, MoveResult> listener);
 

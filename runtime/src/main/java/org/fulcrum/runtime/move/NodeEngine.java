@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -227,18 +228,17 @@ public final class NodeEngine implements Engine {
 
     @Override
     public CompletableFuture<MoveResult> move(int pid, String node, MoveOrder order) {
-        return move(pid, node, order, isPrivileged(pid), MoveCause.of(order));
+        return move(pid, node, order, isPrivileged(pid), order.cause());
     }
 
     @Override
     public CompletableFuture<MoveResult> moveUnprivileged(int pid, String node, MoveOrder order) {
-        return move(pid, node, order, false, MoveCause.of(order));
+        return move(pid, node, order, false, order.cause());
     }
 
     private CompletableFuture<MoveResult> move(
-            int pid, String node, MoveOrder order, boolean privileged, String cause) {
-        boolean mustLeave =
-                order.motive().filter(motive -> motive.expectedPace() == 0).isPresent();
+            int pid, String node, MoveOrder order, boolean privileged, MoveCause cause) {
+        boolean mustLeave = order.motive().isPresent() && !cause.isForSpeed();
         ManagedProcess process;
         try {
             process = processes.get(pid);
@@ -279,7 +279,7 @@ public final class NodeEngine implements Engine {
     }
 
     private void report(
-            ManagedProcess process, MoveProgress progress, MoveOrder order, String cause, MoveResult outcome) {
+            ManagedProcess process, MoveProgress progress, MoveOrder order, MoveCause cause, MoveResult outcome) {
         progress.finish(outcome);
         if (outcome instanceof MoveResult.Moved moved) {
             pauseEstimate.addMove(moved.cost().bytes(), moved.cost().frozenMillis());
@@ -291,9 +291,8 @@ public final class NodeEngine implements Engine {
                 process.key(),
                 activity.to(),
                 outcome.describe());
-        moveListener.accept(cause, outcome);
-        endedMoveListener.accept(
-                new EndedMove(activity, order, process.snapshot(), cause.equals(MoveCause.HOMECOMING)));
+        moveListener.accept(cause.word(), outcome);
+        endedMoveListener.accept(new EndedMove(activity, order, process.snapshot(), cause == MoveCause.HOMECOMING));
     }
 
     private String process(int pid) {

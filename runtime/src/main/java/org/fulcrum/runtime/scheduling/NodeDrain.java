@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeAvailability.Order;
@@ -331,7 +332,7 @@ public final class NodeDrain implements AutoCloseable {
         ProcessView process = NodeViews.processView(key, inputs.site(), 0, step.bytes(), 1, false);
         // The order is given inside a future, so that an exception ends the attempt too.
         CompletableFuture<?> unusedEnd = CompletableFuture.completedFuture(process)
-                .thenCompose(p -> sender.send(p, step.to(), new MoveOrder.Motive(why, 0, 1)))
+                .thenCompose(p -> sender.send(p, step.to(), new MoveOrder.Motive(MoveCause.DRAIN, why, 0, 1)))
                 .whenComplete((result, failed) -> {
                     String failure = failed != null ? messageOf(failed) : result.succeeded() ? "" : result.describe();
                     synchronized (this) {

@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -29,7 +30,6 @@ import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.move.MoveCause;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.jspecify.annotations.Nullable;
@@ -298,9 +298,9 @@ public final class Placement implements AutoCloseable {
     }
 
     private void startMove(PendingPlacement program, ProcessView process, String to, String reason, double pace) {
-        String why = MoveCause.PLACEMENT_PHRASE + ": " + reason;
+        String why = "is placed when it starts: " + reason;
         LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}", program.key(), to, why);
-        MoveOrder.Motive motive = new MoveOrder.Motive(why, pace, process.cpuDemand());
+        MoveOrder.Motive motive = new MoveOrder.Motive(MoveCause.PLACEMENT, why, pace, process.cpuDemand());
         CompletableFuture<?> unusedEnd = sender.send(process, to, motive)
                 .whenComplete((result, failed) -> moveEnded(program, process, to, result, failed));
     }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -13,7 +14,6 @@ import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.move.MoveCause;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +31,8 @@ public final class SiteDetachment {
     static final long RETRY_MILLIS = 3_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteDetachment.class);
-    private static final MoveOrder.Motive MOTIVE = new MoveOrder.Motive(MoveCause.DETACH_PHRASE, 0, 0);
+    private static final MoveOrder.Motive MOTIVE =
+            new MoveOrder.Motive(MoveCause.DETACH, "goes home, because a site was detached", 0, 0);
 
     private final BalanceInputs inputs;
     private final MoveOrders moves;

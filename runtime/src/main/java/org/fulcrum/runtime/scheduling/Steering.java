@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
@@ -160,9 +161,14 @@ public final class Steering {
                 .filter(p -> p.id().equals(decision.process()))
                 .findFirst()
                 .orElseThrow();
-        boolean forItsGain = switch (decision.cause()) {
-            case LOAD, SPEED, HOME -> true;
-            case PRIORITY, MEMORY, OVERDUE, DRAIN -> false;
+        MoveCause cause = switch (decision.cause()) {
+            case PRIORITY -> MoveCause.PRIORITY;
+            case MEMORY -> MoveCause.MEMORY;
+            case OVERDUE -> MoveCause.OVERDUE;
+            case HOME -> MoveCause.HOME;
+            case LOAD -> MoveCause.LOAD;
+            case SPEED -> MoveCause.SPEED;
+            case DRAIN -> MoveCause.DRAIN;
         };
         String why = describe(decision);
         LOG.info(
@@ -173,7 +179,8 @@ public final class Steering {
                 why,
                 decision.reasons());
         leaving.put(decision.process(), process);
-        MoveOrder.Motive motive = new MoveOrder.Motive(why, forItsGain ? decision.paceThere() : 0, process.cpuDemand());
+        MoveOrder.Motive motive =
+                new MoveOrder.Motive(cause, why, cause.isForSpeed() ? decision.paceThere() : 0, process.cpuDemand());
         CompletableFuture<?> unusedEnd = sender.send(process, decision.to(), motive)
                 .whenComplete((result, failed) -> moveEnded(decision, result, failed));
     }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.api.CallTraffic;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
@@ -325,7 +326,7 @@ class SteeringTest {
                 GIB / 64,
                 1000,
                 new Reservation.Cpu(List.of(), List.of(), false),
-                Optional.of(new MoveOrder.Motive("leaves a crowded node", promisedPace, 1)),
+                Optional.of(new MoveOrder.Motive(MoveCause.LOAD, "leaves a crowded node", promisedPace, 1)),
                 "a");
     }
 

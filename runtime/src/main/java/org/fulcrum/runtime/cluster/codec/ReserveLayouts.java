@@ -3,6 +3,7 @@ package org.fulcrum.runtime.cluster.codec;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Optional;
+import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.cluster.message.ControlMessage.ReserveAnswer;
 import org.fulcrum.runtime.cluster.message.ControlMessage.ReserveQuestion;
@@ -12,25 +13,46 @@ import org.fulcrum.runtime.move.rules.Reservation;
 /** Layouts of the request for a place and of its answer. Without an offer, both have the layout of release 0.1. */
 final class ReserveLayouts {
     private static final int MIN_TEXT_BYTES = 2;
-    private static final int QUESTION_VERSION = 5;
+    private static final int PLAIN_QUESTION = 4;
+    private static final int QUESTION_WITH_OFFER = 5;
+    private static final int QUESTION_WITH_CAUSE = 6;
     private static final int ANSWER_VERSION = 2;
 
     private ReserveLayouts() {}
 
     static MessageLayout<ReserveQuestion> question() {
         return new MessageLayout<>(
-                QUESTION_VERSION - 1,
-                QUESTION_VERSION,
-                m -> m.offer().isPresent() ? QUESTION_VERSION : QUESTION_VERSION - 1,
+                PLAIN_QUESTION,
+                QUESTION_WITH_CAUSE,
+                ReserveLayouts::versionOf,
                 (out, m) -> {
                     out.writeLong(m.id());
                     request(out, m.request());
-                    m.offer().ifPresent(offer -> offer(out, offer));
+                    m.offer().ifPresent(offer -> {
+                        offer(out, offer);
+                        WireParts.causeOf(m.request().motive()).ifPresent(cause -> WireFields.text(out, cause.word()));
+                    });
                 },
-                (in, version) -> new ReserveQuestion(
-                        in.readLong(),
-                        request(in),
-                        version == QUESTION_VERSION ? Optional.of(offer(in)) : Optional.empty()));
+                ReserveLayouts::readQuestion);
+    }
+
+    private static int versionOf(ReserveQuestion question) {
+        if (question.offer().isEmpty()) {
+            return PLAIN_QUESTION;
+        }
+        return WireParts.causeOf(question.request().motive()).isPresent() ? QUESTION_WITH_CAUSE : QUESTION_WITH_OFFER;
+    }
+
+    private static ReserveQuestion readQuestion(Input in, int version) {
+        long id = in.readLong();
+        Reservation.Request r = request(in);
+        Optional<ProtocolOffer> offer = version >= QUESTION_WITH_OFFER ? Optional.of(offer(in)) : Optional.empty();
+        Optional<MoveOrder.Motive> motive =
+                version >= QUESTION_WITH_CAUSE ? WireParts.withCause(in, r.motive()) : r.motive();
+        return new ReserveQuestion(
+                id,
+                new Reservation.Request(r.process(), r.moveId(), r.bytes(), r.uid(), r.cpu(), motive, r.site()),
+                offer);
     }
 
     static MessageLayout<ReserveAnswer> answer() {

@@ -5,7 +5,9 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
@@ -132,8 +134,19 @@ final class WireParts {
         out.writeDouble(motive.cpuDemand());
     }
 
+    /** Reads a motive without its cause. Later versions of a message have the cause at their end. */
     static MoveOrder.Motive motive(Input in) {
-        return new MoveOrder.Motive(WireFields.text(in), in.readDouble(), in.readDouble());
+        return new MoveOrder.Motive(MoveCause.OTHER, WireFields.text(in), in.readDouble(), in.readDouble());
+    }
+
+    /** Returns the cause that a message must append for a motive; empty if the earlier layout is enough. */
+    static Optional<MoveCause> causeOf(Optional<MoveOrder.Motive> motive) {
+        return motive.map(MoveOrder.Motive::cause).filter(cause -> cause != MoveCause.OTHER);
+    }
+
+    /** Reads the appended cause, and returns the motive with this cause. A message without a motive has no cause. */
+    static Optional<MoveOrder.Motive> withCause(Input in, Optional<MoveOrder.Motive> motive) {
+        return motive.map(known -> known.withCause(MoveCause.parse(WireFields.text(in))));
     }
 
     static void availability(Output out, NodeAvailability standing) {

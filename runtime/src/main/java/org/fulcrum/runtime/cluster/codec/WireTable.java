@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
+import java.util.Optional;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -149,20 +150,27 @@ final class WireTable {
                         in.readLong(), in.readInt(), WireFields.optional(in, WireFields::text)));
     }
 
+    /** Version 5 appends the cause of an automatic move. Orders of people keep version 4, which release 0.1 reads. */
     private static MessageLayout<ControlMessage.MoveQuestion> moveQuestion() {
         return new MessageLayout<>(
                 4,
+                5,
+                m -> WireParts.causeOf(m.order().motive()).isPresent() ? 5 : 4,
                 (out, m) -> {
                     ids(out, m.id(), m.pid());
                     WireFields.text(out, m.destination());
                     out.writeBoolean(m.order().allowsCpuMismatch());
                     WireFields.optional(out, m.order().motive(), WireParts::motive);
+                    WireParts.causeOf(m.order().motive()).ifPresent(cause -> WireFields.text(out, cause.word()));
                 },
-                in -> new ControlMessage.MoveQuestion(
-                        in.readLong(),
-                        in.readInt(),
-                        WireFields.text(in),
-                        new MoveOrder(in.readBoolean(), WireFields.optional(in, WireParts::motive))));
+                (in, version) -> new ControlMessage.MoveQuestion(
+                        in.readLong(), in.readInt(), WireFields.text(in), moveOrder(in, version == 5)));
+    }
+
+    private static MoveOrder moveOrder(Input in, boolean hasCause) {
+        boolean allowsCpuMismatch = in.readBoolean();
+        Optional<MoveOrder.Motive> motive = WireFields.optional(in, WireParts::motive);
+        return new MoveOrder(allowsCpuMismatch, hasCause ? WireParts.withCause(in, motive) : motive);
     }
 
     private static MessageLayout<ControlMessage.ExplainAnswer> explainAnswer() {

@@ -8,11 +8,11 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.move.MoveCause;
 
 /** The meters of programs and moves. Only the home node counts a program, so sums over all nodes are correct. */
 record EngineMeters(Engine engine) {
@@ -45,7 +45,9 @@ record EngineMeters(Engine engine) {
 
     private void bindMoves(MeterRegistry registry) {
         // Prometheus sees no increase in a series that begins with 1.
-        MoveCause.all().forEach(cause -> RESULTS.forEach(result -> moves(registry, cause, result)));
+        for (MoveCause cause : MoveCause.values()) {
+            RESULTS.forEach(result -> moves(registry, cause.word(), result));
+        }
         Timer frozen = histogram("fulcrum.move.frozen")
                 .description("Time for which a successful move froze its program.")
                 .register(registry);

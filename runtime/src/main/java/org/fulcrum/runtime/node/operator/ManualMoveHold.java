@@ -31,8 +31,7 @@ final class ManualMoveHold {
     /** Returns why an order must not be carried out now; empty when the order is allowed. */
     synchronized Optional<Reason> refusal(ProcessKey process, MoveOrder order) {
         Long orderedAt = orderedAtNanos.get(process);
-        boolean forSpeed = order.motive().filter(m -> m.expectedPace() > 0).isPresent();
-        if (orderedAt == null || !forSpeed) {
+        if (orderedAt == null || !order.cause().isForSpeed()) {
             return Optional.empty();
         }
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - orderedAt);

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MovePhase;
@@ -69,6 +70,12 @@ public final class Samples {
                 new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.PLAIN.withCpuMismatchAllowed()));
         all.put("ReserveQuestion", new ControlMessage.ReserveQuestion(9, request(3), Optional.empty()));
         all.put("ReserveQuestion with offer", new ControlMessage.ReserveQuestion(9, request(3), Optional.of(offer())));
+        all.put(
+                "ReserveQuestion with cause",
+                new ControlMessage.ReserveQuestion(9, request(3, MoveCause.LOAD), Optional.of(offer())));
+        all.put(
+                "MoveQuestion with cause",
+                new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.automatic(motive(MoveCause.LOAD))));
         all.put("Explained", new ControlMessage.ExplainAnswer(10, Verdict.of(List.of(BLOCKER), 5, 6.5)));
         all.put(
                 "MailQuestion",
@@ -162,13 +169,17 @@ public final class Samples {
 
     /** Returns a request of the move with this number; 0 reserves nothing. */
     public static Reservation.Request request(long moveId) {
+        return request(moveId, MoveCause.OTHER);
+    }
+
+    private static Reservation.Request request(long moveId, MoveCause cause) {
         return new Reservation.Request(
                 KEY,
                 moveId,
                 10_000_000,
                 1000,
                 new Reservation.Cpu(List.of("avx2", "sse4_2"), List.of("fma"), true),
-                Optional.of(new MoveOrder.Motive("leaves a crowded node", 0.75, 1.5)),
+                Optional.of(motive(cause)),
                 "a");
     }
 
@@ -240,5 +251,9 @@ public final class Samples {
                 "a",
                 List.of(),
                 0.5);
+    }
+
+    private static MoveOrder.Motive motive(MoveCause cause) {
+        return new MoveOrder.Motive(cause, "leaves a crowded node", 0.75, 1.5);
     }
 }

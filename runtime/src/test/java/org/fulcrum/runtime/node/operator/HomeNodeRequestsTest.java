@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -235,8 +236,9 @@ class HomeNodeRequestsTest {
         receiveReport("n1", 0, false);
         receiveReport("n2", 0, false);
         receiveReport("n3", 0, false);
-        MoveOrder faster = MoveOrder.automatic(new MoveOrder.Motive("goes to a faster node", 2, 1));
-        MoveOrder relief = MoveOrder.automatic(new MoveOrder.Motive("leaves a node that is short of memory", 0, 1));
+        MoveOrder faster = MoveOrder.automatic(new MoveOrder.Motive(MoveCause.SPEED, "goes to a faster node", 2, 1));
+        MoveOrder relief = MoveOrder.automatic(
+                new MoveOrder.Motive(MoveCause.MEMORY, "leaves a node that is short of memory", 0, 1));
         Destination n2 = new Destination.Node("n2");
         assertFalse(isBlockedByManualMove(requests.move(100, n2, faster, ROOT)));
         assertFalse(isBlockedByManualMove(requests.move(100, new Destination.Node("n3"), MoveOrder.PLAIN, OWNER)));
