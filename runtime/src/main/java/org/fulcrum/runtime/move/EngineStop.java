@@ -6,7 +6,6 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGSTOP;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -94,7 +93,7 @@ final class EngineStop {
      */
     private void stopAgain(ManagedProcess process) {
         try {
-            await(() -> process.state() != State.RETURNING || process.away() == null, RETRY_TIMEOUT);
+            await(() -> !isLeavingHost(process), RETRY_TIMEOUT);
             await(() -> isStoppedAfterSignal(process), RETRY_INTERVAL);
         } finally {
             continuedProcesses.decrementAndGet();
@@ -115,7 +114,7 @@ final class EngineStop {
         allow(AllowedMoves.OF_PROCESSES_AWAY);
         BooleanSupplier isDone = () -> guests.isEmpty()
                 && (ownStayAway
-                        || own(State.DEPARTING, State.AWAY, State.RETURNING).isEmpty());
+                        || processes.all().stream().map(ManagedProcess::state).noneMatch(State::needsHost));
         long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
         while (!isDone.getAsBoolean() && System.nanoTime() - deadline < 0) {
             orderMoves(ownStayAway);
@@ -150,11 +149,14 @@ final class EngineStop {
         }
     }
 
-    /** A process whose takeover has failed is RETURNING without a move. */
+    private static boolean isLeavingHost(ManagedProcess process) {
+        return process.state().isMoving() && process.away() != null;
+    }
+
     private void awaitMoves() {
         while (guests.isAnyMoving()
                 || !own(State.DEPARTING).isEmpty()
-                || own(State.RETURNING).stream().anyMatch(process -> process.away() != null)
+                || processes.all().stream().anyMatch(EngineStop::isLeavingHost)
                 || continuedProcesses.get() > 0) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
@@ -169,10 +171,9 @@ final class EngineStop {
         await(() -> stops.stream().noneMatch(Thread::isAlive), LAST_CALL_TIMEOUT);
     }
 
-    private List<ManagedProcess> own(State... states) {
-        Set<State> wanted = Set.of(states);
+    private List<ManagedProcess> own(State state) {
         return processes.all().stream()
-                .filter(process -> wanted.contains(process.state()))
+                .filter(process -> process.state() == state)
                 .toList();
     }
 

@@ -24,12 +24,26 @@ public final class ResidencyMachine {
         DEPARTING,
         /** The process runs on another node. */
         AWAY,
-        /** The process is moving from its host to its home node or to another host. */
+        /** The process is moving from its host to another host. */
+        MOVING_ON,
+        /** The process is moving from its host to its home node. */
         RETURNING,
+        /** The process is away, and a restarted runtime has not reached its host yet. */
+        RECONNECTING,
         /** The only live copy of the process is lost. */
         LOST,
         /** The process has ended. */
-        ENDED
+        ENDED;
+
+        /** Returns whether the process is leaving a node. */
+        public boolean isMoving() {
+            return this == DEPARTING || this == MOVING_ON || this == RETURNING;
+        }
+
+        /** Returns whether the process has a body, or is about to get one. */
+        public boolean needsHost() {
+            return isMoving() || this == AWAY || this == RECONNECTING;
+        }
     }
 
     /** Unrequested messages about the live copy and its host. */
@@ -74,7 +88,7 @@ public final class ResidencyMachine {
 
     /**
      * Creates the residency of a process that an earlier runtime of the home node managed. If the process was away, it
-     * counts as moving until its host has been asked and {@link #endMove} is called.
+     * is reconnecting until its host has been asked and {@link #endMove} is called.
      *
      * @param home the home node
      * @param node the node with the live copy
@@ -84,7 +98,7 @@ public final class ResidencyMachine {
         this.home = home;
         this.node = node;
         this.epoch = epoch;
-        state = node.equals(home) ? State.AT_HOME : State.RETURNING;
+        state = node.equals(home) ? State.AT_HOME : State.RECONNECTING;
         target = node.equals(home) ? null : node;
     }
 
@@ -116,16 +130,20 @@ public final class ResidencyMachine {
     public void beginMove(String to) throws OrderRefusedException {
         switch (state) {
             case AT_HOME, AWAY -> {}
-            case DEPARTING, RETURNING -> throw new OrderRefusedException("it is moving to " + target + " already");
+            case RECONNECTING -> throw new OrderRefusedException("its home node is reconnecting to " + node);
+            case DEPARTING, MOVING_ON, RETURNING ->
+                throw new OrderRefusedException("it is moving to " + target + " already");
             case LOST -> throw new OrderRefusedException("it is lost");
             case ENDED -> throw new OrderRefusedException("it has ended");
         }
         if (node.equals(to)) {
             throw new AlreadyThereException(to);
         }
-        state = state == State.AT_HOME ? State.DEPARTING : State.RETURNING;
         target = to;
-        if (to.equals(home)) {
+        if (!to.equals(home)) {
+            state = state == State.AT_HOME ? State.DEPARTING : State.MOVING_ON;
+        } else {
+            state = State.RETURNING;
             storedMessages.remove(HostMessage.NEEDS_HOME); // if this move fails, the program asks again
         }
     }
@@ -147,7 +165,7 @@ public final class ResidencyMachine {
      * @return messages about the live copy that arrived during the move and that the caller must handle now
      */
     public Set<HostMessage> endMove() {
-        if (state != State.DEPARTING && state != State.RETURNING) {
+        if (!storesMessages()) {
             return Set.of();
         }
         state = node.equals(home) ? State.AT_HOME : State.AWAY;
@@ -168,10 +186,14 @@ public final class ResidencyMachine {
      * @return whether the caller must handle the message now
      */
     public boolean receive(HostMessage message) {
-        if (state == State.DEPARTING || state == State.RETURNING || message == HostMessage.NEEDS_HOME) {
+        if (storesMessages() || message == HostMessage.NEEDS_HOME) {
             storedMessages.add(message);
         }
         return state == State.AWAY;
+    }
+
+    private boolean storesMessages() {
+        return state.isMoving() || state == State.RECONNECTING;
     }
 
     /** Marks the process as lost, because the node with the live copy is gone. */

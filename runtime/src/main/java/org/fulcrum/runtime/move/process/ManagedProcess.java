@@ -415,8 +415,8 @@ public final class ManagedProcess {
     public synchronized ProcessStatus snapshot() {
         Residency place = switch (residency.state()) {
             case AT_HOME, ENDED -> Residency.AT_HOME;
-            case DEPARTING -> Residency.DEPARTING;
-            case AWAY -> Residency.AWAY;
+            case DEPARTING, MOVING_ON -> Residency.DEPARTING;
+            case AWAY, RECONNECTING -> Residency.AWAY;
             case RETURNING -> Residency.RETURNING;
             case LOST -> Residency.LOST;
         };

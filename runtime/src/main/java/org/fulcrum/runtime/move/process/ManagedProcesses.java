@@ -197,7 +197,7 @@ public final class ManagedProcesses implements AutoCloseable {
     public long awayCount() {
         return all().stream()
                 .map(ManagedProcess::state)
-                .filter(s -> s == State.DEPARTING || s == State.AWAY || s == State.RETURNING)
+                .filter(State::needsHost)
                 .count();
     }
 

@@ -28,11 +28,12 @@ class ResidencyMachineTest {
         machine.endMove();
         assertEquals(State.AWAY, machine.state());
         machine.beginMove("n3");
-        assertEquals(State.RETURNING, machine.state());
+        assertEquals(State.MOVING_ON, machine.state());
         machine.commit();
         machine.endMove();
         assertEquals("n3", machine.node());
         machine.beginMove("n1");
+        assertEquals(State.RETURNING, machine.state());
         assertEquals(4, machine.commit());
         machine.endMove();
         assertEquals(State.AT_HOME, machine.state());
