@@ -12,6 +12,7 @@ import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.mailbox.Mailboxes;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -117,7 +118,7 @@ public final class GuestBodies implements AutoCloseable {
      *
      * @param cause reason that the home nodes receive
      */
-    public void sendAllHome(String cause) {
+    public void sendAllHome(HomecomingCause cause) {
         guests.stream().filter(GuestBody::isRunning).forEach(g -> g.requestReturn(cause));
     }
 

@@ -24,6 +24,7 @@ import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -264,7 +265,7 @@ public final class GuestBody implements LinkedBody {
     }
 
     /** Asks the home node to take the program back. */
-    void requestReturn(String cause) {
+    void requestReturn(HomecomingCause cause) {
         home.requests().request(cause);
     }
 

@@ -22,14 +22,12 @@ import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Brings a node into a state in which its runtime can end without the loss of a program. Thread-safe. */
 final class EngineStop {
-    /** The cause with which a stopping host sends its guests home. */
-    static final String HOST_STOPS = "the host is shutting down";
-
     private static final Logger LOG = LoggerFactory.getLogger(EngineStop.class);
 
     /** Failed moves are repeated for this time. A guest waits equally long for a home node that restarts. */
@@ -141,7 +139,7 @@ final class EngineStop {
     }
 
     private void orderMoves(boolean ownStayAway) {
-        guests.sendAllHome(HOST_STOPS);
+        guests.sendAllHome(HomecomingCause.HOST_STOPS);
         if (!ownStayAway) {
             for (ManagedProcess process : own(State.AWAY)) {
                 CompletableFuture<?> unusedEnd = forceHome(process);

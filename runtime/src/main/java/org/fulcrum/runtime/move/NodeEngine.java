@@ -56,6 +56,7 @@ import org.fulcrum.runtime.move.steps.MoveProgress;
 import org.fulcrum.runtime.move.steps.Moves;
 import org.fulcrum.runtime.move.steps.Recovery;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Credentials;
@@ -115,7 +116,7 @@ public final class NodeEngine implements Engine {
         engineStop = new EngineStop(processes, guestBodies, bringHome);
         HostEvents hostEvents = new HostEvents(
                 processes,
-                (process, cause) -> cause.equals(EngineStop.HOST_STOPS)
+                (process, kind) -> kind == HomecomingCause.Kind.HOST_STOPS
                         ? engineStop.forceHome(process)
                         : bringHome.apply(process.pid()));
         Recovery recovery = new Recovery(context, processes, hostEvents);

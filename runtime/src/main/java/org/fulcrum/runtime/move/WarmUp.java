@@ -31,6 +31,7 @@ import org.fulcrum.runtime.move.steps.FaultPoints;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.move.steps.MoveProgress;
 import org.fulcrum.runtime.move.steps.Moves;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
@@ -222,8 +223,8 @@ final class WarmUp implements AutoCloseable {
         }
 
         @Override
-        public void needHome(HostLink link, String cause) {
-            LOG.debug("warm-up: comes home for {}", cause);
+        public void needHome(HostLink link, HomecomingCause cause) {
+            LOG.debug("warm-up: comes home for {}", cause.text());
         }
 
         @Override

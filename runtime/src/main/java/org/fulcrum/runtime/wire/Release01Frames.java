@@ -1,11 +1,15 @@
 package org.fulcrum.runtime.wire;
 
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -14,6 +18,9 @@ import org.fulcrum.runtime.platform.ProcessUsage;
 final class Release01Frames implements HostFrames {
     /** Version of the protocol in release 0.1, whose REATTACHED contains no version. */
     static final int PROTOCOL = NodeRelease.V0_1.maxProtocol();
+
+    private static final String HOST_STOPS = "the host is shutting down";
+    private static final Pattern WITH_DESCRIPTOR = Pattern.compile("(\\w+) of descriptor (\\d{1,9})");
 
     @Override
     public CapturedProcess image(FrameReader r) throws FrameException {
@@ -31,5 +38,17 @@ final class Release01Frames implements HostFrames {
     @Override
     public PageRound pageRound(StreamSocket socket, PageRuns announced) {
         return new PageRound(announced, true);
+    }
+
+    /** Release 0.1 sends only a text. */
+    @Override
+    public HomecomingCause homecomingCause(FrameReader payload) throws FrameException {
+        String text = payload.string(Wire.MAX_TEXT_BYTES);
+        Matcher call = WITH_DESCRIPTOR.matcher(text);
+        if (call.matches()) {
+            return new HomecomingCause(
+                    HomecomingCause.Kind.PROGRAM, call.group(1), OptionalInt.of(Integer.parseInt(call.group(2))));
+        }
+        return text.equals(HOST_STOPS) ? HomecomingCause.HOST_STOPS : HomecomingCause.of(text);
     }
 }

@@ -2,12 +2,14 @@ package org.fulcrum.runtime.wire;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.platform.BodyLayout;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.security.Identity;
 
@@ -53,13 +55,31 @@ public final class Wire {
 
     /** Encodes one text, of which at most 2,000 characters are kept. */
     public static byte[] text(String text) {
-        String shortened = text.length() > 2000 ? text.substring(0, 2000) : text;
-        return writer().putString(shortened).payload();
+        return writer().putString(shortened(text)).payload();
     }
 
     /** Decodes one text. */
     public static String text(byte[] payload) throws FrameException {
         return new FrameReader(payload).string(MAX_TEXT_BYTES);
+    }
+
+    private static String shortened(String text) {
+        return text.length() > 2000 ? text.substring(0, 2000) : text;
+    }
+
+    /** Encodes the payload of NEED_HOME. */
+    public static byte[] homecomingCause(HomecomingCause cause) {
+        FrameWriter w =
+                writer().putString(shortened(cause.text())).putU8(cause.kind().code());
+        w.putBoolean(cause.descriptor().isPresent());
+        cause.descriptor().ifPresent(w::putInt);
+        return w.payload();
+    }
+
+    static HomecomingCause homecomingCause(FrameReader r) throws FrameException {
+        String text = r.string(MAX_TEXT_BYTES);
+        return new HomecomingCause(
+                HomecomingCause.Kind.of(r.u8()), text, r.bool() ? OptionalInt.of(r.int32()) : OptionalInt.empty());
     }
 
     /** Encodes the identity of one file. */

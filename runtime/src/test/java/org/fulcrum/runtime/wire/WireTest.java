@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -19,9 +20,11 @@ import net.jqwik.api.constraints.IntRange;
 import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
@@ -206,5 +209,26 @@ class WireTest {
     void fieldsAfterTheLimitsAreSkipped() throws FrameException {
         byte[] limits = Wire.limits(List.of(1L, 2L));
         assertEquals(List.of(1L, 2L), Wire.limits(new FrameReader(Arrays.copyOf(limits, limits.length + 3))));
+    }
+
+    @Test
+    void homecomingCauseKeepsItsKindAndDescriptorWhateverItsText() throws FrameException {
+        for (HomecomingCause cause : List.of(
+                new HomecomingCause(HomecomingCause.Kind.HOST_STOPS, "other words", OptionalInt.empty()),
+                HomecomingCause.of(HomecomingCause.HOST_STOPS.text()),
+                HomecomingCause.of("ioctl", Nr.IOCTL, new long[] {0}))) {
+            assertEquals(cause, HostFrames.CURRENT.homecomingCause(new FrameReader(Wire.homecomingCause(cause))));
+        }
+    }
+
+    @Test
+    void textsOfRelease0_1BecomeHomecomingCauses() throws FrameException {
+        assertEquals(HomecomingCause.HOST_STOPS, causeOfRelease01("the host is shutting down"));
+        assertEquals(HomecomingCause.of("ioctl", Nr.IOCTL, new long[] {5}), causeOfRelease01("ioctl of descriptor 5"));
+        assertEquals(HomecomingCause.of("fork"), causeOfRelease01("fork"));
+    }
+
+    private static HomecomingCause causeOfRelease01(String text) throws FrameException {
+        return HostFrames.of(2).homecomingCause(new FrameReader(Wire.text(text)));
     }
 }

@@ -14,25 +14,26 @@ public final class HostEvents implements HostLink.Events {
     private static final Logger LOG = LoggerFactory.getLogger(HostEvents.class);
 
     private final ManagedProcesses processes;
-    private final BiFunction<ManagedProcess, String, CompletableFuture<MoveResult>> bringHome;
+    private final BiFunction<ManagedProcess, HomecomingCause.Kind, CompletableFuture<MoveResult>> bringHome;
 
     /** Handles the events of these processes. {@code bringHome} orders a process home, for a cause. */
     public HostEvents(
-            ManagedProcesses processes, BiFunction<ManagedProcess, String, CompletableFuture<MoveResult>> bringHome) {
+            ManagedProcesses processes,
+            BiFunction<ManagedProcess, HomecomingCause.Kind, CompletableFuture<MoveResult>> bringHome) {
         this.processes = processes;
         this.bringHome = bringHome;
     }
 
     @Override
-    public void needHome(HostLink link, String reported) {
+    public void needHome(HostLink link, HomecomingCause reported) {
         processes.findByLink(link).ifPresent(p -> {
             if (!p.recordEvent(link, HostMessage.NEEDS_HOME)) {
                 return; // the process is already moving; if that move fails, this event is reported again
             }
-            String cause = HomecomingCause.withFile(reported, p.pid());
+            String cause = reported.describe(p.pid());
             p.recordHomecoming(cause);
             LOG.info(LogEvent.MOVE_DECIDED, "{} comes home: {}", p.key(), cause);
-            CompletableFuture<MoveResult> coming = bringHome.apply(p, cause);
+            CompletableFuture<MoveResult> coming = bringHome.apply(p, reported.kind());
             if (coming.isDone()) {
                 LOG.info(LogEvent.MOVE_FAILED, "{}: {}", p.key(), coming.join().describe());
             }

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.HostFrames;
@@ -28,6 +29,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
 
     private static final String HOST_FAILED = "host-failed";
     private static final int THAW_ATTEMPTS = 3;
+    private static final HomecomingCause UNKNOWN_CAUSE = HomecomingCause.of("an unknown cause");
 
     private final String node;
     private final ReattachAddress reattachAddress;
@@ -36,7 +38,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     private final LinkedBlockingQueue<Frame> answers = new LinkedBlockingQueue<>();
     private volatile boolean readByLoop;
     private volatile String breakCause = "";
-    private volatile String homeCause = "";
+    private volatile HomecomingCause homeCause = UNKNOWN_CAUSE;
     private volatile int endStatus;
     private volatile int protocol = NodeRelease.CURRENT.maxProtocol();
     private long lastOrder;
@@ -44,7 +46,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     /** Receives the events that a host reports without a request. */
     public interface Events {
         /** Called when the program must return home. */
-        void needHome(HostLink link, String cause);
+        void needHome(HostLink link, HomecomingCause cause);
 
         /** Called when the body has ended; {@code status} is a status word of wait(2). */
         void bodyEnded(HostLink link, int status);
@@ -209,15 +211,26 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     @Override
     public void control(int type, long sequence, byte[] payload) {
         switch (type) {
-            case Frames.NEED_HOME -> {
-                homeCause = text(payload);
-                reportEvent(HostMessage.NEEDS_HOME);
-            }
+            case Frames.NEED_HOME -> requestHomecoming(homecomingCause(payload));
             case Frames.EXITED -> {
                 endStatus = status(payload);
                 reportEvent(HostMessage.BODY_ENDED);
             }
             default -> answers.add(new Frame(type, sequence, payload));
+        }
+    }
+
+    /** Brings the program home from this host, now or after its current move. */
+    public void requestHomecoming(HomecomingCause cause) {
+        homeCause = cause;
+        reportEvent(HostMessage.NEEDS_HOME);
+    }
+
+    private HomecomingCause homecomingCause(byte[] payload) {
+        try {
+            return frames().homecomingCause(new FrameReader(payload));
+        } catch (IOException e) {
+            return UNKNOWN_CAUSE;
         }
     }
 

@@ -21,11 +21,10 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.proc.ThreadSignals;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.Vma;
-import org.fulcrum.runtime.wire.Frames;
-import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -257,7 +256,7 @@ public final class ManagedProcess {
             }
             nextSettingsCheckNanos = System.nanoTime() + SETTINGS_RETRY_NANOS;
         }
-        current.link().control(Frames.NEED_HOME, 0, Wire.text("its limits or its scheduling were changed at home"));
+        current.link().requestHomecoming(HomecomingCause.of("its limits or its scheduling were changed at home"));
     }
 
     /** Returns null if no check is due. No check is due during a move: a homecoming changes the deputy's limits. */
@@ -276,7 +275,7 @@ public final class ManagedProcess {
             signals = waiting ? null : signals; // waiting signals are reported only once
         }
         if (current != null && waiting) {
-            current.link().control(Frames.NEED_HOME, 0, Wire.text("a signal is waiting for one of its threads"));
+            current.link().requestHomecoming(HomecomingCause.of("a signal is waiting for one of its threads"));
         }
     }
 
@@ -294,7 +293,7 @@ public final class ManagedProcess {
             writerReported |= file.isPresent();
         }
         if (current != null && file.isPresent()) {
-            current.link().control(Frames.NEED_HOME, 0, Wire.text("another process is waiting to write " + file.get()));
+            current.link().requestHomecoming(HomecomingCause.of("another process is waiting to write " + file.get()));
         }
     }
 

@@ -28,6 +28,7 @@ import org.fulcrum.runtime.move.process.Journal;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
@@ -231,11 +232,8 @@ public final class Recovery {
         }
         preventWrites(process, link);
         if (!link.hasCommonProtocol()) {
-            link.control(
-                    Frames.NEED_HOME,
-                    0,
-                    Wire.text("its host speaks protocol " + host.protocol() + ", and its home node runs release "
-                            + NodeRelease.CURRENT.describe()));
+            link.requestHomecoming(HomecomingCause.of("its host speaks protocol " + host.protocol()
+                    + ", and its home node runs release " + NodeRelease.CURRENT.describe()));
         }
         LOG.info(
                 LogEvent.PROGRAM_RECOVERED,
@@ -252,7 +250,7 @@ public final class Recovery {
         try {
             process.preventWrites(ReadLeases.acquire(process.pid(), ProcFs.mappings(process.pid())));
         } catch (ReadLeases.FileOpenForWriting e) {
-            link.control(Frames.NEED_HOME, 0, Wire.text(e.getMessage() + " is open for writing"));
+            link.requestHomecoming(HomecomingCause.of(e.getMessage() + " is open for writing"));
         }
     }
 
