@@ -35,9 +35,10 @@ public final class HomeLink {
     private final LinkedBody guest;
     private final HostedBody residency;
     private final StreamServer server;
-    private final HomeRequests requests = new HomeRequests(cause -> trySend(Frames.NEED_HOME, 0, Wire.text(cause)));
     private final ReadAheadBuffer readAhead = new ReadAheadBuffer(System::nanoTime);
     private final AtomicBoolean awaitsExpiry = new AtomicBoolean();
+    private final HomeRequests requests =
+            new HomeRequests(cause -> trySend(Frames.NEED_HOME, 0, Wire.homecomingCause(cause)));
     private final String token;
     private volatile FrameStream stream;
     private volatile StreamReader reader;

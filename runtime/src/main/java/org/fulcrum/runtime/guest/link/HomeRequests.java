@@ -3,6 +3,7 @@ package org.fulcrum.runtime.guest.link;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +17,8 @@ public final class HomeRequests {
     /** Age after which a failure no longer delays requests, in nanoseconds. */
     static final long FAILURE_LIFETIME_NANOS = 60_000_000_000L;
 
-    private final Consumer<String> sender;
-    private @Nullable String lastReason;
+    private final Consumer<HomecomingCause> sender;
+    private @Nullable HomecomingCause lastReason;
     private int failures;
     private long lastFailureNanos;
 
@@ -26,7 +27,7 @@ public final class HomeRequests {
      *
      * @param sender sends a request with its reason to the home node
      */
-    HomeRequests(Consumer<String> sender) {
+    HomeRequests(Consumer<HomecomingCause> sender) {
         this.sender = sender;
     }
 
@@ -35,7 +36,7 @@ public final class HomeRequests {
      *
      * @param reason reason of the request
      */
-    public void request(String reason) {
+    public void request(HomecomingCause reason) {
         long delay;
         synchronized (this) {
             lastReason = reason;
@@ -48,9 +49,14 @@ public final class HomeRequests {
         }
     }
 
+    /** Requests the return for a need of the program that this text describes. */
+    public void request(String reason) {
+        request(HomecomingCause.of(reason));
+    }
+
     /** Repeats the last request, because the home node may not have received it. */
     public void repeat() {
-        String reason;
+        HomecomingCause reason;
         synchronized (this) {
             reason = lastReason;
         }

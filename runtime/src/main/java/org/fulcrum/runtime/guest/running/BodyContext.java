@@ -48,6 +48,10 @@ public record BodyContext(
      * @param cause reason that the home node receives
      */
     void returnForCall(int hostTid, long notification, String cause) {
+        returnForCall(hostTid, notification, HomecomingCause.of(cause));
+    }
+
+    private void returnForCall(int hostTid, long notification, HomecomingCause cause) {
         pendingCalls.holdUntilStop(hostTid, notification);
         if (residency.isFrozen()) { // the body may have been stopped just before the thread began to wait
             pendingCalls.releaseHeld(-Errno.ERESTARTNOINTR);

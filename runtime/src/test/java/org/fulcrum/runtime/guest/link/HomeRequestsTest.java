@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Without delays between its requests, a program that cannot come home would be stopped 50 times per second. */
 class HomeRequestsTest {
     private final List<String> sentReasons = new ArrayList<>();
-    private final HomeRequests requests = new HomeRequests(sentReasons::add);
+    private final HomeRequests requests = new HomeRequests(cause -> sentReasons.add(cause.text()));
 
     @Test
     void firstRequestIsSentImmediately() {
