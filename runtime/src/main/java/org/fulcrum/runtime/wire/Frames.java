@@ -1,9 +1,8 @@
 package org.fulcrum.runtime.wire;
 
 /**
- * Types of the frames between a home node and a host. The fields of each frame are in docs/protocols.md. Every
- * connection to a stream port begins with the frame {@link #OPEN}. The purpose in this frame decides which frames may
- * follow.
+ * Types of the frames between a home node and a host. The fields of each frame are in docs/moves.md. Every connection
+ * to a stream port begins with the frame {@link #OPEN}. The purpose in this frame decides which frames may follow.
  */
 public final class Frames {
     /** First frame of a connection. Contains the number of a ticket and the purpose of the connection. */
