@@ -100,7 +100,7 @@ class SimulationTest {
         assertTrue(o.endings().subList(2, 4).stream().allMatch(end -> end < 1120), o.endings()::toString);
     }
 
-    /** docs/balancing.md has the results of a larger run with 3,000 scenarios. */
+    /** docs/simulator.md has the results of a larger run with 3,000 scenarios. */
     @Test
     void fulcrumPolicyIsBestInRandomScenarios() {
         Experiment.PolicySummary ours = Experiment.summarize("ours", 1, 60);
@@ -135,7 +135,7 @@ class SimulationTest {
         assertTrue(o.moves() <= 8, () -> "three processes leave and return: " + o.log());
     }
 
-    /** docs/balancing.md has the results of a larger run with 10,000 nodes. */
+    /** docs/simulator.md has the results of a larger run with 10,000 nodes. */
     @Test
     void slowdownStaysLowInLargerCluster() throws InvalidLineException {
         Outcome small = runText(largeCluster(50), "ours");
