@@ -76,6 +76,9 @@ public final class Errno {
     /** Timed out. */
     public static final int ETIMEDOUT = 110;
 
+    /** A connection is not complete yet. */
+    public static final int EINPROGRESS = 115;
+
     /** Restart code: make the call again, unless a handler without SA_RESTART has run. */
     public static final int ERESTARTSYS = 512;
 

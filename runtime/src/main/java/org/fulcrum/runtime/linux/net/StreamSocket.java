@@ -90,6 +90,9 @@ public final class StreamSocket implements AutoCloseable {
             // continues.
             connected = Kernel.call(Nr.CONNECT, fd, socketAddress.address(), socketAddress.size());
         } while (connected == -Errno.EINTR);
+        if (connected == -Errno.EINPROGRESS) { // SO_SNDTIMEO has expired (socket(7))
+            connected = -Errno.ETIMEDOUT;
+        }
         check(fd, connected == -Errno.EISCONN ? 0 : connected, action);
         setTimeoutOption(fd, SO_SNDTIMEO, 0);
         return established(fd);
