@@ -60,11 +60,15 @@ final class CgroupLimits {
     Optional<Memory> memory(long hostBytes) {
         return Stream.concat(
                         directories.unified().stream()
-                                .map(g -> memoryOf(g, "memory.max", "memory.current", "inactive_file")),
+                                .map(g -> memoryOf(g, "memory.max", "memory.current", "inactive_file", hostBytes)),
                         directories.memory().stream()
                                 .map(g -> memoryOf(
-                                        g, "memory.limit_in_bytes", "memory.usage_in_bytes", "total_inactive_file")))
-                .filter(m -> m.limitBytes() > 0 && m.limitBytes() < hostBytes)
+                                        g,
+                                        "memory.limit_in_bytes",
+                                        "memory.usage_in_bytes",
+                                        "total_inactive_file",
+                                        hostBytes)))
+                .filter(m -> m.limitBytes() > 0)
                 .min(Comparator.comparingLong(m -> m.limitBytes() - m.usedBytes()));
     }
 
@@ -72,9 +76,9 @@ final class CgroupLimits {
      * Reads limit and usage of a group. Inactive page cache counts as free, because the kernel frees it before programs
      * run out of memory.
      */
-    private static Memory memoryOf(Path group, String limitFile, String usageFile, String cacheKey) {
+    private static Memory memoryOf(Path group, String limitFile, String usageFile, String cacheKey, long hostBytes) {
         OptionalLong limit = KernelText.number(KernelFiles.read(group.resolve(limitFile)));
-        if (limit.isEmpty()) {
+        if (limit.orElse(hostBytes) >= hostBytes) {
             return new Memory(0, 0);
         }
         long usage =
