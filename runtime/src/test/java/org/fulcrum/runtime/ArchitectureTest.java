@@ -124,8 +124,14 @@ class ArchitectureTest {
             .resideInAPackage(RUNTIME + "cluster..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(RUNTIME + "linux..", RUNTIME + "node..", RUNTIME + "home..", RUNTIME + "guest..")
-            .because("membership and control messages do not depend on the kernel");
+            .resideInAnyPackage(
+                    RUNTIME + "linux..",
+                    RUNTIME + "node..",
+                    RUNTIME + "home..",
+                    RUNTIME + "guest..",
+                    RUNTIME + "move",
+                    RUNTIME + "move.steps..")
+            .because("control messages carry the records of moves, but depend on neither their steps nor the kernel");
 
     @ArchTest
     static final ArchRule RUNTIME_DOES_NOT_USE_CONSOLE = noClasses()

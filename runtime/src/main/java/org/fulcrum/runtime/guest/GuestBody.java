@@ -126,8 +126,8 @@ public final class GuestBody implements LinkedBody {
             }
             case Frames.RELEASE -> close();
             case Frames.CALL_RESULT -> session().results().handleResult(stream);
-            case Frames.STIRRED -> session().emptyPolls().clear();
-            case Frames.WATCHED ->
+            case Frames.POLLS_OUTDATED -> session().emptyPolls().clear();
+            case Frames.SIGNALFD_REPORT ->
                 session().signals().handleSignalfdReport(stream.payloadLong(0), stream.payloadLong(8));
             case Frames.SIGNAL -> session().signals().receive(stream.sequence(), stream.payload());
             case Frames.MIRROR -> {

@@ -302,16 +302,10 @@ public final class DeputyLoop {
         }
     }
 
-    /**
-     * Waits for the next event. Polls actively only if no mirror executes a call, because a mirror needs the processor
-     * more than this thread.
-     */
+    /** Waits for the next event. */
     private int await() {
-        if (link.service().mirrorCalls().busy()) {
-            return epoll.await(
-                    link.service().mirrorCalls().repeatCancels()
-                            ? CANCEL_REPEAT_MILLIS
-                            : signalfdSignals.pollTimeoutMillis());
+        if (link.service().mirrorCalls().repeatCancels()) {
+            return epoll.await(CANCEL_REPEAT_MILLIS);
         }
         return epoll.await(spin, signalfdSignals.pollTimeoutMillis());
     }
@@ -385,7 +379,7 @@ public final class DeputyLoop {
             case Frames.FILE_OFFSET -> link.service().advanceOffset(stream);
             case Frames.CANCEL -> link.service().mirrorCalls().cancel((int) stream.sequence());
             case Frames.SIGNAL_QUEUED -> signalRelay.confirm(stream.sequence());
-            case Frames.WANTED -> signalfdSignals.leaveToListener(stream.payloadLong(0));
+            case Frames.SIGNALS_WANTED -> signalfdSignals.leaveToListener(stream.payloadLong(0));
             case Frames.MAPPINGS -> link.service().unmapUnusedFiles(Wire.layout(stream.reader()));
             case Frames.NEED_MIRROR -> link.service().makeMirror((int) stream.sequence());
             case Frames.DROP_MIRROR -> link.service().endMirror((int) stream.sequence(), 0);

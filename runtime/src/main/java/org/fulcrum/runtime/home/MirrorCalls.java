@@ -96,11 +96,6 @@ final class MirrorCalls {
         return p != null && p.call.sequence() == call.sequence();
     }
 
-    /** Returns whether any mirror is executing a call. */
-    boolean busy() {
-        return !callsByTid.isEmpty();
-    }
-
     /** Returns whether all running calls of mirrors only wait for events, and so use no regular file. */
     boolean onlyWait() {
         return callsByTid.values().stream().allMatch(p -> WAITS.contains(p.call.nr()));

@@ -134,7 +134,7 @@ final class ResultWriter {
     boolean reportOutdatedPolls() throws IOException {
         boolean outdated = readiness.takeOutdated();
         if (outdated) {
-            channel.send(Frames.STIRRED, 0, new byte[0]);
+            channel.send(Frames.POLLS_OUTDATED, 0, new byte[0]);
         }
         return outdated;
     }

@@ -184,7 +184,7 @@ final class SignalfdSignals implements AutoCloseable {
 
     private void sendReport(CallChannel channel, long waiting) throws IOException {
         channel.send(
-                Frames.WATCHED,
+                Frames.SIGNALFD_REPORT,
                 0,
                 new FrameWriter(FRAME_BYTES)
                         .putLong(signalfdMask)

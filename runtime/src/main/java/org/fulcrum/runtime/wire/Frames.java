@@ -51,10 +51,10 @@ public final class Frames {
     public static final int MIRROR = 22;
 
     /** Home to host: calls such as poll(2) that found nothing before may find something now. */
-    public static final int STIRRED = 23;
+    public static final int POLLS_OUTDATED = 23;
 
     /** Home to host: the signals that the program reads from signalfds, and which of these signals wait at home. */
-    public static final int WATCHED = 24;
+    public static final int SIGNALFD_REPORT = 24;
 
     /** Home to host: the bytes of a file that follow a read. The result of this read is the next frame. */
     public static final int READ_AHEAD = 25;
@@ -94,9 +94,9 @@ public final class Frames {
 
     /**
      * Host to home: a thread of the body wants to take some of the signals that wait at home according to
-     * {@link #WATCHED}.
+     * {@link #SIGNALFD_REPORT}.
      */
-    public static final int WANTED = 55;
+    public static final int SIGNALS_WANTED = 55;
 
     /** Host to home: interrupt a forwarded call. */
     public static final int CANCEL = 51;

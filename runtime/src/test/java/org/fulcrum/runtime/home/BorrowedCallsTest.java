@@ -264,7 +264,7 @@ class BorrowedCallsTest {
         Kernel.call(Nr.WRITE, writeEnd, scratch.address(), 1);
         results.send(call.sequence(), 0, CallLayout.QUIET);
         host.receive();
-        assertEquals(Frames.STIRRED, host.type());
+        assertEquals(Frames.POLLS_OUTDATED, host.type());
         assertEquals(0, receiveFlags());
         Descriptors.close(writeEnd);
     }

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.platform.CallLayout;
  */
 public final class RequestFrame {
     private static final int INITIAL_BYTES = 2 * PATH_MAX;
+    private static final int USUAL_STRING_BYTES = 256;
 
     private final ProgramMemory memory;
     private final long[] arguments = new long[6];
@@ -221,7 +222,9 @@ public final class RequestFrame {
         ensureCapacity(inputBytes + PATH_MAX);
         int length = 0;
         while (length < PATH_MAX) {
-            int piece = (int) Math.min(PAGE_BYTES - (pointer + length & PAGE_BYTES - 1), PATH_MAX - length);
+            int piece = (int) Math.min(
+                    PAGE_BYTES - (pointer + length & PAGE_BYTES - 1),
+                    length == 0 ? USUAL_STRING_BYTES : PATH_MAX - length);
             long failed = memory.read(pointer + length, input.at(inputBytes + length), piece);
             if (failed < 0) {
                 return failed;

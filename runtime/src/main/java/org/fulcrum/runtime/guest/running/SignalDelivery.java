@@ -142,7 +142,7 @@ public final class SignalDelivery {
     private void checkSignalfdSignals(long signals, long waiting) {
         long wanted = wantedSignals(waiting);
         if (wanted != 0 && !residency.isFrozen()) {
-            home.trySend(Frames.WANTED, 0, Wire.writer().putLong(wanted).payload());
+            home.trySend(Frames.SIGNALS_WANTED, 0, Wire.writer().putLong(wanted).payload());
         }
         long pendingHere = ProcFs.statusMask(body.localPid(), "ShdPnd") & signals;
         if (tracing.isRunning() && (pendingHere & ~wantedSignals(pendingHere)) != 0) {

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.linux.crypto.LibCryptoProvider;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and receives frames over a TCP socket. Only one thread may receive. Any thread may send; frames are sent one
@@ -43,6 +44,7 @@ public final class FrameStream implements CallChannel, ReceivedFrame, AutoClosea
     private int consumed;
     private int limit = MAX_FRAME_BYTES;
     private FrameHeader header = new FrameHeader(0, 0, 0);
+    private @Nullable FrameHeader nextHeader;
     private volatile Optional<Identity> peer = Optional.empty();
 
     /** Creates a stream over a connected socket. The stream owns the socket and closes it. */
@@ -106,7 +108,9 @@ public final class FrameStream implements CallChannel, ReceivedFrame, AutoClosea
     }
 
     private FrameHeader peek() throws IOException {
-        return FrameHeader.decode(incomingView.position(start), limit);
+        FrameHeader next = nextHeader == null ? FrameHeader.decode(incomingView.position(start), limit) : nextHeader;
+        nextHeader = next;
+        return next;
     }
 
     /**
@@ -151,6 +155,7 @@ public final class FrameStream implements CallChannel, ReceivedFrame, AutoClosea
 
     private void readHeader() throws IOException {
         header = peek();
+        nextHeader = null;
         start += FrameHeader.BYTES;
         consumed = header.length();
     }

@@ -1,21 +1,20 @@
 package org.fulcrum.runtime.linux.sys;
 
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import org.fulcrum.runtime.abi.Nr;
 
 /**
- * Finds out whether this node has a processor to spare. It has one if no thread waits for a processor, although the
- * caller occupies one. Reads the number of runnable threads from /proc/loadavg, at most once per millisecond.
- * Thread-safe.
+ * Finds out whether this node has a processor to spare. It has one if, at some moment of the last 50 ms, no thread
+ * waited for a processor although the caller occupied one. Reads the number of runnable threads from /proc/loadavg, at
+ * most once per millisecond. Thread-safe.
  */
 final class IdleProcessors {
     private static final long INTERVAL_NANOS = 1_000_000;
 
-    /** A single count is often too high, because it includes threads that are about to sleep. */
-    private static final int BUSY_COUNTS = 3;
+    /** Most counts are too high, because the kernel also counts threads that have just begun to sleep (Linux 6.12). */
+    static final long VALID_NANOS = 50_000_000;
 
     private static final int TEXT_BYTES = 96;
 
@@ -28,20 +27,30 @@ final class IdleProcessors {
     private final int processors;
     private final IntSupplier runnableThreads;
     private final AtomicLong nextCountNanos = new AtomicLong(System.nanoTime());
-    private final AtomicInteger busyCounts = new AtomicInteger();
+    private volatile long idleUntilNanos = System.nanoTime();
 
     IdleProcessors(int processors, IntSupplier runnableThreads) {
         this.processors = processors;
         this.runnableThreads = runnableThreads;
     }
 
+    /**
+     * Counts the runnable threads if a count is due. The count is most exact at the end of a wait, when the caller's
+     * processor may have been idle.
+     */
+    void count(long nowNanos) {
+        long due = nextCountNanos.get();
+        if (nowNanos - due >= 0
+                && nextCountNanos.compareAndSet(due, nowNanos + INTERVAL_NANOS)
+                && runnableThreads.getAsInt() <= processors) {
+            idleUntilNanos = nowNanos + VALID_NANOS;
+            nextCountNanos.set(nowNanos + VALID_NANOS / 2);
+        }
+    }
+
     /** Returns whether a thread can poll without taking a processor from other threads. */
     boolean exist(long nowNanos) {
-        long due = nextCountNanos.get();
-        if (nowNanos - due >= 0 && nextCountNanos.compareAndSet(due, nowNanos + INTERVAL_NANOS)) {
-            busyCounts.set(runnableThreads.getAsInt() > processors ? Math.min(BUSY_COUNTS, busyCounts.get() + 1) : 0);
-        }
-        return busyCounts.get() < BUSY_COUNTS;
+        return nowNanos - idleUntilNanos < 0;
     }
 
     /**

@@ -12,9 +12,6 @@ public final class SpinBudget {
 
     private static final long FIRST_NANOS = 20_000;
 
-    /** Max time between two polls, in nanoseconds. If more time passes, another thread needs the processor. */
-    private static final long DESCHEDULED_NANOS = 50_000;
-
     private final IdleProcessors idleProcessors;
     private long budget;
     private long beginNanos;
@@ -40,13 +37,14 @@ public final class SpinBudget {
         lastPollNanos = beginNanos;
     }
 
-    /** Returns whether to poll again, after a poll that found nothing. */
+    /** Returns whether to poll again, after a poll that found nothing. First lets other threads use this processor. */
     public boolean shouldPollAgain() {
+        Thread.yield();
         return shouldPollAgain(System.nanoTime());
     }
 
     boolean shouldPollAgain(long now) {
-        if (now - lastPollNanos > DESCHEDULED_NANOS) {
+        if (now - lastPollNanos > MAX_NANOS) { // another thread needs the processor
             budget = 0;
             return false;
         }
@@ -60,6 +58,9 @@ public final class SpinBudget {
             budget = budget / 2 < FIRST_NANOS ? 0 : budget / 2;
         } else if (nanos > budget || budget == 0) {
             budget = Math.clamp(2 * budget, FIRST_NANOS, MAX_NANOS);
+        }
+        if (budget > 0) {
+            idleProcessors.count(System.nanoTime());
         }
     }
 

@@ -186,8 +186,10 @@ final class NewBody implements MoveTarget {
         for (long rest; (rest = earliestRunNanos - System.nanoTime()) > 0; ) {
             LockSupport.parkNanos(rest);
         }
-        // WATCHED must come before RUN, because the body may send itself a signal for one of its signalfds.
-        link().send(Frames.WATCHED, Wire.writer().putLong(watched).putLong(0).payload());
+        // SIGNALFD_REPORT must come before RUN, because the body may send itself a signal for one of its signalfds.
+        link().send(
+                        Frames.SIGNALFD_REPORT,
+                        Wire.writer().putLong(watched).putLong(0).payload());
         // The limits are read only now, because the program could change them until it was frozen.
         link().send(Frames.RUN, Wire.limits(ResourceLimits.read(process.pid())));
         link().await(Frames.RUNNING, HostLink.STEP_TIMEOUT_MILLIS);

@@ -82,7 +82,7 @@ class ReadAheadBufferTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {Frames.SIGNAL, Frames.CALL_RESULT, Frames.STIRRED, Frames.STOP})
+    @ValueSource(ints = {Frames.SIGNAL, Frames.CALL_RESULT, Frames.POLLS_OUTDATED, Frames.STOP})
     void anyOtherFrameDropsTheBytes(int type) throws IOException {
         fill(Nr.READ);
         assertEquals(1, read());

@@ -12,7 +12,13 @@ import net.jqwik.api.constraints.LongRange;
 import org.junit.jupiter.api.Test;
 
 class SpinBudgetTest {
-    private final SpinBudget budget = new SpinBudget(new IdleProcessors(2, () -> 2));
+    private final SpinBudget budget = new SpinBudget(idleForAnHour());
+
+    private static IdleProcessors idleForAnHour() {
+        IdleProcessors processors = new IdleProcessors(2, () -> 2);
+        processors.count(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+        return processors;
+    }
 
     @Test
     void spinningPausesWhileThreadsWaitForAProcessor() {
@@ -20,18 +26,15 @@ class SpinBudgetTest {
         IdleProcessors processors = new IdleProcessors(2, runnable::get);
         SpinBudget limited = new SpinBudget(processors);
         limited.adjust(SpinBudget.MAX_NANOS);
-        long later = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
-        for (int i = 0; i < 10; i++) {
-            later += TimeUnit.SECONDS.toNanos(1);
-            assertEquals(processors.exist(later), limited.shouldSpin());
-        }
         assertFalse(limited.shouldSpin());
+        long later = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
         runnable.set(2);
-        for (int i = 0; i < 10; i++) {
-            later += TimeUnit.SECONDS.toNanos(1);
-            assertEquals(processors.exist(later), limited.shouldSpin());
-        }
-        assertTrue(limited.shouldSpin());
+        processors.count(later);
+        assertTrue(processors.exist(later));
+        runnable.set(3);
+        processors.count(later + IdleProcessors.VALID_NANOS - 1);
+        assertTrue(processors.exist(later + IdleProcessors.VALID_NANOS - 1));
+        assertFalse(processors.exist(later + IdleProcessors.VALID_NANOS));
     }
 
     @Test
