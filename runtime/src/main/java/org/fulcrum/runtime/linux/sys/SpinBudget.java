@@ -38,6 +38,7 @@ public final class SpinBudget {
     }
 
     /** Returns whether to poll again, after a poll that found nothing. First lets other threads use this processor. */
+    @SuppressWarnings("ThreadPriorityCheck") // the yield affects only the speed
     public boolean shouldPollAgain() {
         Thread.yield();
         return shouldPollAgain(System.nanoTime());
