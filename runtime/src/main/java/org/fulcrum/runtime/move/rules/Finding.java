@@ -50,7 +50,9 @@ public enum Finding {
     USERFAULTFD("userfaultfd", "the process handles its own page faults", "keep the process on its node"),
     /** The process has a POSIX timer on a clock of processor time, such as CLOCK_PROCESS_CPUTIME_ID. */
     PROCESSOR_TIMER(
-            "processor-timer", "a timer of the process counts processor time", "use a timer that counts real time"),
+            "processor-timer",
+            "a POSIX timer of the process counts processor time",
+            "use a timer that counts real time"),
     /**
      * The process has more rights than its user. This finding is only a warning for orders of people within the site.
      */
@@ -107,7 +109,7 @@ public enum Finding {
     /** An administrator has closed the target node to guests. */
     CORDONED(
             "cordoned",
-            "an administrator has closed the target node to guests",
+            "an operator has closed the target node to guests",
             "choose another node, or open the node with `undrain`"),
     /** The target node refuses a process that another node moves automatically. */
     UNWELCOME(
