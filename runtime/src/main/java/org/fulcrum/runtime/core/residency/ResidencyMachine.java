@@ -192,6 +192,14 @@ public final class ResidencyMachine {
         return state == State.AWAY;
     }
 
+    /**
+     * Notes that the home node has given up its stream to the host. A break of that stream says nothing about the next
+     * one.
+     */
+    public void forgetStream() {
+        storedMessages.remove(HostMessage.STREAM_BROKEN);
+    }
+
     private boolean storesMessages() {
         return state.isMoving() || state == State.RECONNECTING;
     }

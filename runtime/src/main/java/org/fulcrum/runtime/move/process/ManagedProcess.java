@@ -346,6 +346,7 @@ public final class ManagedProcess {
         away = value;
         signals = value == null ? null : new ThreadSignals(pid());
         if (value == null) {
+            residency.forgetStream();
             allowWrites();
         }
     }

@@ -133,4 +133,14 @@ class ResidencyMachineTest {
         }
         assertEquals(1 + commits, m.epoch());
     }
+
+    @Test
+    void breakOfAReplacedStreamIsNotReportedAfterTheMove() throws OrderRefusedException {
+        machine.beginMove("n2");
+        machine.commit();
+        assertFalse(machine.receive(HostMessage.STREAM_BROKEN));
+        assertFalse(machine.receive(HostMessage.NEEDS_HOME));
+        machine.forgetStream();
+        assertEquals(Set.of(HostMessage.NEEDS_HOME), machine.endMove());
+    }
 }
