@@ -187,9 +187,10 @@ public final class NodeDrain implements AutoCloseable {
         });
     }
 
-    private void setAvailability(NodeAvailability newAvailability) {
+    private synchronized void setAvailability(NodeAvailability newAvailability) {
         boolean unchanged = newAvailability.equals(availability);
         availability = newAvailability;
+        notifyAll();
         updateEngine();
         if (!unchanged) {
             onChange.run();
@@ -211,11 +212,18 @@ public final class NodeDrain implements AutoCloseable {
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
+                awaitDrainOrder();
                 checkSafely();
                 Thread.sleep(POLL_INTERVAL_MILLIS);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void awaitDrainOrder() throws InterruptedException {
+        while (!availability.isDrainOrdered()) {
+            wait();
         }
     }
 
