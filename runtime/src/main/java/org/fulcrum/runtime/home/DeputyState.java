@@ -45,7 +45,7 @@ record DeputyState(
                 new BorrowedDescriptors(deputy.pidfd(), deputy.mirrors()),
                 readiness,
                 new SignalfdSignals(deputy, readiness, signalMasks),
-                new PrivateOffsets(deputy.mirrors().pid()),
+                new PrivateOffsets(deputy.mirrors().pid(), store),
                 files,
                 settings);
     }

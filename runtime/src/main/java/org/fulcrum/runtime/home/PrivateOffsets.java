@@ -29,19 +29,23 @@ final class PrivateOffsets {
             Thread.ofPlatform().daemon().name("users of files").factory());
 
     private final int pid;
+    private final ResultStore store;
     private final Map<Integer, CompletableFuture<Boolean>> isPrivate = new HashMap<>();
     private CompletableFuture<Boolean> lastSearch = CompletableFuture.completedFuture(false);
     private int undecidedReads;
-    private boolean searchesMayMiss;
 
-    PrivateOffsets(int pid) {
+    PrivateOffsets(int pid, ResultStore store) {
         this.pid = pid;
+        this.store = store;
     }
 
     /** Returns whether the offset of a descriptor is known to be private. */
     boolean contains(int fd) {
         CompletableFuture<Boolean> known = isPrivate.get(fd);
-        if (known == null && !searchesMayMiss && lastSearch.isDone() && ++undecidedReads >= READS_BEFORE_SEARCH) {
+        if (known == null
+                && !store.hasHiddenSharing()
+                && lastSearch.isDone()
+                && ++undecidedReads >= READS_BEFORE_SEARCH) {
             undecidedReads = 0;
             lastSearch = CompletableFuture.supplyAsync(() -> OpenFileUsers.isOnlyUser(pid, fd), SEARCHES)
                     .exceptionally(_ -> false);
@@ -71,6 +75,6 @@ final class PrivateOffsets {
     /** Treats all files that are open now as shared. */
     void markAllShared() {
         isPrivate.clear();
-        searchesMayMiss = true;
+        store.noteHiddenSharing();
     }
 }

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.linux.sys.NativeMemory;
  *   24 i64: file position before the call, for calls that change the position or read many bytes;
  *      for a write to anything but a file, the number of bytes written so far
  *   32 i64, only in the first place: sequence number of the last FILE_OFFSET frame that was applied, or 0
+ *   40 i64, only in the first place: 1 if the program may share open files in a way that no search finds
  *   64 frame of the result
  * </pre>
  */
@@ -32,6 +33,7 @@ public final class ResultStore implements AutoCloseable {
     private static final int LENGTH = 16;
     private static final int POSITION = 24;
     private static final int OFFSET_REPORT = 32;
+    private static final int HIDDEN_SHARING = 40;
     private static final int FRAME = 64;
     private static final int BEGUN = 1;
     private static final int DONE = 2;
@@ -159,6 +161,15 @@ public final class ResultStore implements AutoCloseable {
 
     void setLastOffsetReport(long sequence) {
         file.putLong(OFFSET_REPORT, sequence);
+    }
+
+    /** Returns whether the program may share open files in a way that no search finds. */
+    boolean hasHiddenSharing() {
+        return file.getLong(HIDDEN_SHARING) != 0;
+    }
+
+    void noteHiddenSharing() {
+        file.putLong(HIDDEN_SHARING, 1);
     }
 
     /** Frees the pages of earlier large results. The stored results stay. No result may be under construction. */

@@ -1,12 +1,8 @@
 package org.fulcrum.runtime.linux.proc;
 
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +21,7 @@ public final class OpenFileUsers {
 
     /**
      * Returns whether no other process but this runtime has the open file of a descriptor. Returns false if that is
-     * uncertain. Takes about 4 microseconds per descriptor on this node.
+     * uncertain. Makes one call per descriptor on this node.
      */
     public static boolean isOnlyUser(int pid, int fd) {
         Set<Integer> checked =
@@ -33,7 +29,7 @@ public final class OpenFileUsers {
         try {
             for (int pass = 0; pass < MAX_PASSES; pass++) {
                 int known = checked.size();
-                for (int other : numbersIn("/proc")) {
+                for (int other : ProcFs.numbersIn(Path.of("/proc"))) {
                     if (checked.add(other) && mayShare(pid, fd, other)) {
                         return false;
                     }
@@ -49,7 +45,7 @@ public final class OpenFileUsers {
     }
 
     private static boolean mayShare(int pid, int fd, int other) throws IOException {
-        for (int otherFd : numbersIn("/proc/" + other + "/fd")) {
+        for (int otherFd : descriptorsOf(other)) {
             long order = Kernel.call(Nr.KCMP, pid, other, KCMP_FILE, fd, otherFd, 0);
             if (order <= 0 && order != -Errno.EBADF && order != -Errno.ESRCH) {
                 return true;
@@ -58,17 +54,10 @@ public final class OpenFileUsers {
         return false;
     }
 
-    private static List<Integer> numbersIn(String directory) throws IOException {
-        List<Integer> numbers = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(Path.of(directory))) {
-            for (Path entry : entries) {
-                String name = String.valueOf(entry.getFileName());
-                if (Character.isDigit(name.charAt(0))) {
-                    numbers.add(Integer.valueOf(name));
-                }
-            }
-            return numbers;
-        } catch (NoSuchFileException | DirectoryIteratorException ended) {
+    private static List<Integer> descriptorsOf(int pid) throws IOException {
+        try {
+            return ProcFs.numbersIn(ProcFs.path(pid, "fd"));
+        } catch (NoSuchFileException ended) {
             return List.of();
         }
     }

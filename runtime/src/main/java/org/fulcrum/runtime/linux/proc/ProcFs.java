@@ -42,7 +42,7 @@ public final class ProcFs {
 
     private ProcFs() {}
 
-    private static Path path(int pid, String name) {
+    static Path path(int pid, String name) {
         return Path.of("/proc", Integer.toString(pid), name);
     }
 
@@ -173,15 +173,27 @@ public final class ProcFs {
 
     /** Returns the thread ids of a process, ascending. Empty if the process has ended. */
     public static Set<Integer> threads(int pid) {
-        TreeSet<Integer> tids = new TreeSet<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(path(pid, "task"))) {
-            for (Path entry : entries) {
-                tids.add(Integer.parseInt(String.valueOf(entry.getFileName())));
-            }
-        } catch (IOException | DirectoryIteratorException gone) {
-            tids.clear();
+        try {
+            return new TreeSet<>(numbersIn(path(pid, "task")));
+        } catch (IOException gone) {
+            return new TreeSet<>();
         }
-        return tids;
+    }
+
+    /** Returns the numbers among the names in a directory of /proc. */
+    static List<Integer> numbersIn(Path directory) throws IOException {
+        List<Integer> numbers = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                String name = String.valueOf(entry.getFileName());
+                if (Character.isDigit(name.charAt(0))) {
+                    numbers.add(Integer.valueOf(name));
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        return numbers;
     }
 
     /** Returns one value of /proc/PID/status, without its name. Empty if there is no such value. */
