@@ -69,7 +69,12 @@ public final class HomeLink {
         if (source.type() != Frames.READ_AHEAD) {
             guest.handleFrame(source, connectionNumber);
         } else if (!awaitsExpiry.getAndSet(true)) {
-            Thread.ofPlatform().daemon().name("read-ahead " + guest.key()).start(this::endReadAheadOnExpiry);
+            try {
+                Thread.ofPlatform().daemon().name("read-ahead " + guest.key()).start(this::endReadAheadOnExpiry);
+            } catch (OutOfMemoryError noThread) {
+                awaitsExpiry.set(false);
+                readAhead.end(source); // the program continues with forwarded reads
+            }
         }
     }
 
