@@ -125,9 +125,10 @@ final class BorrowedCalls implements AutoCloseable {
             return false;
         }
         if (aheadBytes > 0 && got == length) {
-            readAhead.send(call, b.fd(), aheadBytes);
+            readAhead.sendFirst(call, b.fd(), aheadBytes);
         }
         sendRead(call, b, got);
+        readAhead.sendRest(call, b.fd());
         return true;
     }
 

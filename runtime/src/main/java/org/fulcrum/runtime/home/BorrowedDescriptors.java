@@ -2,6 +2,10 @@ package org.fulcrum.runtime.home;
 
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
+import static org.fulcrum.runtime.abi.StatLayout.STAT_BLOCKS;
+import static org.fulcrum.runtime.abi.StatLayout.STAT_BYTES;
+import static org.fulcrum.runtime.abi.StatLayout.STAT_MODE;
+import static org.fulcrum.runtime.abi.StatLayout.STAT_SIZE;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,10 +32,6 @@ final class BorrowedDescriptors implements AutoCloseable {
     /** Maximum number of copies. Calls on further descriptors are left to the mirrors. */
     static final int MAX_BORROWED = 256;
 
-    private static final int STAT_BYTES = 144;
-    private static final int STAT_MODE = 24;
-    private static final int STAT_SIZE = 48;
-    private static final int STAT_BLOCKS = 64;
     private static final int FILE_TYPE_MASK = 0170000;
     private static final int SOCKET = 0140000;
     private static final int REGULAR = 0100000;

@@ -2,6 +2,8 @@ package org.fulcrum.runtime.home;
 
 import static org.fulcrum.runtime.abi.FileControl.SEEK_CUR;
 import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
+import static org.fulcrum.runtime.abi.StatLayout.STAT_BYTES;
+import static org.fulcrum.runtime.abi.StatLayout.STAT_SIZE;
 
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
@@ -21,8 +23,10 @@ import org.fulcrum.runtime.wire.Frames;
  */
 final class ReadAhead {
     private static final int MIN_SERIES_READS = 3;
-    private static final int STAT_BYTES = 144;
-    private static final int STAT_SIZE = 48;
+
+    /** The host answers reads from one frame while this node sends the next. A frame fills two encrypted records. */
+    private static final int PART_BYTES = 120 << 10;
+
     private static final int DATA = FrameHeader.BYTES + CallLayout.READ_AHEAD_HEAD_BYTES;
 
     private final CallChannel channel;
@@ -36,6 +40,7 @@ final class ReadAhead {
     private long lastFd;
     private long aheadStart;
     private long aheadEnd;
+    private long unsentBytes;
     private long seriesBytes;
 
     /**
@@ -73,28 +78,41 @@ final class ReadAhead {
     }
 
     /**
-     * Sends the planned bytes. Must run after the program's own read, so that they are not older than its bytes. Reads
-     * nothing beyond the size of the file: a file such as trace_pipe has the size 0, and each read consumes its bytes.
+     * Sends the first part of the planned bytes. Must run after the program's own read, so that they are not older than
+     * its bytes. Reads nothing beyond the size of the file: a file such as trace_pipe has the size 0, and each read
+     * consumes its bytes.
      */
-    void send(CallRequest call, int file, int planned) throws IOException {
+    void sendFirst(CallRequest call, int file, int planned) throws IOException {
         if (Kernel.failed(Kernel.call(Nr.FSTAT, file, frame.address()))) {
             return;
         }
         long wanted = Math.min(planned, frame.getLong(STAT_SIZE) - aheadStart);
-        if (wanted < call.length(0)) {
-            return;
+        if (wanted >= call.length(0)) {
+            unsentBytes = wanted;
+            sendPart(call, file);
         }
+    }
+
+    /** Sends the other parts. Must follow the result of the read. */
+    void sendRest(CallRequest call, int file) throws IOException {
+        while (unsentBytes > 0) {
+            sendPart(call, file);
+        }
+    }
+
+    private void sendPart(CallRequest call, int file) throws IOException {
+        long wanted = Math.min(unsentBytes, PART_BYTES);
         if (DATA + wanted > frame.size()) {
             frame = frame.larger(DATA + wanted, 0);
         }
-        long got = Kernel.call(Nr.PREAD64, file, frame.at(DATA), wanted, aheadStart);
-        if (got > 0) {
-            aheadEnd += got;
-            frame.putLong(FrameHeader.BYTES, call.nr());
-            frame.putLong(FrameHeader.BYTES + Long.BYTES, call.argument(0));
-            frame.putLong(FrameHeader.BYTES + 2 * Long.BYTES, aheadStart);
-            channel.send(Frames.READ_AHEAD, call.sequence(), frame, CallLayout.READ_AHEAD_HEAD_BYTES + (int) got);
-        }
+        long got = Math.max(0, Kernel.call(Nr.PREAD64, file, frame.at(DATA), wanted, aheadEnd));
+        unsentBytes = got == wanted ? unsentBytes - got : 0;
+        frame.putLong(FrameHeader.BYTES, call.nr());
+        frame.putLong(FrameHeader.BYTES + Long.BYTES, call.argument(0));
+        frame.putLong(FrameHeader.BYTES + 2 * Long.BYTES, aheadEnd);
+        frame.putLong(FrameHeader.BYTES + 3 * Long.BYTES, unsentBytes);
+        aheadEnd += got;
+        channel.send(Frames.READ_AHEAD, call.sequence(), frame, CallLayout.READ_AHEAD_HEAD_BYTES + (int) got);
     }
 
     /** Applies a FILE_OFFSET frame once. If another process has moved the offset meanwhile, its offset stays. */

@@ -112,10 +112,13 @@ public final class CallLayout {
     public static final int ACCEPTS_READ_AHEAD = 512;
 
     /** Max number of bytes that are read ahead at a time. */
-    public static final int MAX_READ_AHEAD_BYTES = 512 << 10;
+    public static final int MAX_READ_AHEAD_BYTES = 1 << 20;
 
-    /** Size of the head before bytes that were read ahead: call number i64, descriptor i64, their position i64. */
-    public static final int READ_AHEAD_HEAD_BYTES = 24;
+    /**
+     * Size of the head before bytes that were read ahead: call number i64, descriptor i64, their position i64, number
+     * of bytes in the following frames i64.
+     */
+    public static final int READ_AHEAD_HEAD_BYTES = 32;
 
     /** Result flag: the host has cancelled the call, and the call had no effect. */
     public static final int CANCELLED = 1;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Sends reads of a real file to the service, over a channel in memory. */
 class CallServiceTest {
     private static final int BLOCK = 16 << 10;
-    private static final int BLOCKS = 100;
+    private static final int BLOCKS = 196;
 
     private final Deputy deputy = NoDeputy.ofThisProcess();
     private final MemoryChannel channel = new MemoryChannel();
@@ -79,8 +79,12 @@ class CallServiceTest {
         channel.send(Frames.CALL, ++sequence, request.memory(), (int) request.finish(NoDeputy.MIRROR_TID, nr));
         service.handle(new CallRequest(channel.take().getFirst(), ParasiteLayout.SLOT_DATA_BYTES));
         List<Frame> frames = channel.take();
-        assertEquals(BLOCK, frames.getLast().payloadLong(0));
-        return frames.getFirst().type() == Frames.READ_AHEAD ? frames.getFirst().length() / BLOCK : 0;
+        assertEquals(BLOCK, frames.get(Math.min(1, frames.size() - 1)).payloadLong(0));
+        return frames.stream()
+                        .filter(frame -> frame.type() == Frames.READ_AHEAD)
+                        .mapToInt(frame -> frame.length() - CallLayout.READ_AHEAD_HEAD_BYTES)
+                        .sum()
+                / BLOCK;
     }
 
     private long offset() {
@@ -100,7 +104,7 @@ class CallServiceTest {
         for (int block = 0; block < BLOCKS; block += 1 + amounts.getLast()) {
             amounts.add(read(Nr.PREAD64, block));
         }
-        assertEquals(List.of(0, 0, 3, 7, 15, 31, 32, 4), amounts);
+        assertEquals(List.of(0, 0, 3, 7, 15, 31, 63, 64, 4), amounts);
     }
 
     @Test

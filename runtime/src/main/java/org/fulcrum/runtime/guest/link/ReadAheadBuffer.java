@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.guest.link;
 
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.net.CallChannel;
@@ -29,7 +30,11 @@ public final class ReadAheadBuffer {
     private int nr;
     private int fd;
     private long position;
+
+    /** Number of bytes that have arrived or are announced, and that are not dropped. */
     private int length;
+
+    private int arrived;
     private int consumed;
     private boolean readable;
     private long expiryNanos;
@@ -59,15 +64,30 @@ public final class ReadAheadBuffer {
     }
 
     private void store(ReceivedFrame frame) throws IOException {
+        int partBytes = frame.length() - CallLayout.READ_AHEAD_HEAD_BYTES;
+        int announced = partBytes + Math.clamp(frame.payloadLong(3 * Long.BYTES), 0, CallLayout.MAX_READ_AHEAD_BYTES);
+        if (frame.sequence() != readCall || !readable) {
+            begin(frame, announced);
+        }
+        length = Math.min(length, arrived + announced); // the file may have become shorter
+        int count = Math.min(partBytes, length - arrived);
+        if (count > 0) {
+            bytes.copyFrom(arrived, frame.payloadAddress() + CallLayout.READ_AHEAD_HEAD_BYTES, count);
+            arrived += count;
+        }
+        notifyAll();
+    }
+
+    private void begin(ReceivedFrame frame, int announced) throws IOException {
         nr = (int) frame.payloadLong(0);
         fd = (int) frame.payloadLong(Long.BYTES);
         position = frame.payloadLong(2 * Long.BYTES);
-        length = Math.min(frame.length() - CallLayout.READ_AHEAD_HEAD_BYTES, CallLayout.MAX_READ_AHEAD_BYTES);
+        length = Math.min(announced, CallLayout.MAX_READ_AHEAD_BYTES);
         if (length > bytes.size()) {
             bytes = bytes.larger(length, 0);
         }
-        bytes.copyFrom(0, frame.payloadAddress() + CallLayout.READ_AHEAD_HEAD_BYTES, length);
         readCall = frame.sequence();
+        arrived = 0;
         consumed = 0;
         readable = false;
         reportedOn = null;
@@ -76,6 +96,7 @@ public final class ReadAheadBuffer {
 
     private void dropUnread() {
         length = consumed;
+        notifyAll();
     }
 
     /** Returns how many bytes the program can still get from this buffer. */
@@ -88,19 +109,36 @@ public final class ReadAheadBuffer {
         return clock.getAsLong() - expiryNanos > 0;
     }
 
-    /** Executes a read(2) or pread(2) if all its bytes are the next ones in this buffer. Returns whether it has. */
+    /**
+     * Executes a read(2) or pread(2) if all its bytes are the next ones in this buffer. Returns whether it has. Waits
+     * for announced bytes until they expire.
+     */
     public synchronized boolean read(int callNr, long[] arguments, Destination destination) {
         long wanted = arguments[2];
         boolean isNext =
                 callNr == nr && (int) arguments[0] == fd && (nr == Nr.READ || arguments[3] == position + consumed);
         if (!isNext
                 || wanted <= 0
-                || wanted > unreadBytes()
+                || !awaitBytes(wanted)
                 || destination.write(arguments[1], bytes.at(consumed), wanted) < 0) {
             return false;
         }
         consumed += (int) wanted;
         return true;
+    }
+
+    private synchronized boolean awaitBytes(long wanted) {
+        try {
+            while (wanted <= unreadBytes()) {
+                if (consumed + wanted <= arrived) {
+                    return true;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, expiryNanos - clock.getAsLong());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
     }
 
     /** Must precede each call that is sent over a channel. */

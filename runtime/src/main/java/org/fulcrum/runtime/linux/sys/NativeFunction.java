@@ -9,6 +9,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.HexFormat;
+import org.fulcrum.runtime.platform.Vma;
 
 /**
  * A C function whose arguments and result are integers or addresses. A call costs a tenth of a call through JNA. All
@@ -18,7 +19,6 @@ import java.util.HexFormat;
 @SuppressWarnings("restricted") // calling native code is the purpose of this class
 public final class NativeFunction {
     private static final int READ_WRITE = 3;
-    private static final int READ_EXEC = 5;
 
     private static final MethodHandle DOWNCALL = Linker.nativeLinker()
             .downcallHandle(FunctionDescriptor.of(
@@ -39,7 +39,7 @@ public final class NativeFunction {
             throw new IllegalStateException("cannot map memory for code");
         }
         NativeMemory.bufferAt(page, code.length).put(code);
-        if ((int) ofLibC("mprotect").call(page, PAGE_BYTES, READ_EXEC, 0, 0, 0, 0) != 0) {
+        if ((int) ofLibC("mprotect").call(page, PAGE_BYTES, Vma.READ | Vma.EXEC, 0, 0, 0, 0) != 0) {
             throw new IllegalStateException("cannot make memory executable");
         }
         return new NativeFunction(page);

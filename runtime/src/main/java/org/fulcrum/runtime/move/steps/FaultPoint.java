@@ -43,7 +43,7 @@ public enum FaultPoint {
     /** Coming home: the body is frozen; the home node has its image. */
     RETURN_STOPPED(MoveKind.HOMECOMING, MoveStep.CAPTURE),
     /** Coming home: the runtime has stopped the deputy's threads. */
-    RETURN_IN_HAND(MoveKind.HOMECOMING, MoveStep.SEND_IMAGE),
+    RETURN_DEPUTY_STOPPED(MoveKind.HOMECOMING, MoveStep.SEND_IMAGE),
     /** Coming home: the home node has received the program's memory. */
     RETURN_RECEIVED(MoveKind.HOMECOMING, MoveStep.SEND_PAGES),
     /** Coming home: the mappings have their final protections and files; the home node has not committed the move. */

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.net.MemoryChannel;
@@ -30,17 +32,30 @@ class ReadAheadBufferTest {
     /** Lets the words 1, 2 and 3 arrive. */
     private void receiveBytes(int nr) throws IOException {
         buffer.beforeCall(CALL, channel);
-        buffer.noteFrame(Frame.of(
-                Frames.READ_AHEAD,
-                CALL,
-                Wire.writer()
-                        .putLong(nr)
-                        .putLong(FD)
-                        .putLong(POSITION)
-                        .putLong(1)
-                        .putLong(2)
-                        .putLong(3)
-                        .payload()));
+        receivePart(nr, 0, 1, 2, 3);
+    }
+
+    private void receivePart(int nr, long followingWords, long... words) throws IOException {
+        FrameWriter writer =
+                Wire.writer().putLong(nr).putLong(FD).putLong(POSITION).putLong(followingWords * Long.BYTES);
+        for (long next : words) {
+            writer.putLong(next);
+        }
+        buffer.noteFrame(Frame.of(Frames.READ_AHEAD, CALL, writer.payload()));
+    }
+
+    /** Lets the word 1 arrive, and starts a read of the second word, which is only announced. */
+    private FutureTask<Long> waitingRead() throws IOException {
+        buffer.beforeCall(CALL, channel);
+        receivePart(Nr.READ, 2, 1);
+        receive(Frames.CALL_RESULT, CALL);
+        assertEquals(1, read());
+        FutureTask<Long> second = new FutureTask<>(this::read);
+        Thread reader = Thread.ofPlatform().daemon().start(second);
+        while (reader.isAlive() && reader.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        return second;
     }
 
     private void receive(int type, long sequence) throws IOException {
@@ -128,5 +143,27 @@ class ReadAheadBufferTest {
         assertEquals(0, read(Nr.PREAD64, FD, POSITION));
         buffer.end(channel);
         assertEquals(List.of(), channel.take());
+    }
+
+    @Test
+    void readWaitsForAnnouncedBytesButNotBeyondAShortenedFile() throws Exception {
+        FutureTask<Long> second = waitingRead();
+        receivePart(Nr.READ, 0, 2);
+        assertEquals(List.of(2L, 0L), List.of(second.get(), read()));
+    }
+
+    @Test
+    void signalEndsTheWaitAndLaterPartsStayDropped() throws Exception {
+        FutureTask<Long> second = waitingRead();
+        receive(Frames.SIGNAL, 1);
+        receivePart(Nr.READ, 0, 2, 3);
+        assertEquals(List.of(0L, 0L), List.of(second.get(), read()));
+    }
+
+    @Test
+    void waitEndsWhenTheBytesExpire() throws Exception {
+        FutureTask<Long> second = waitingRead();
+        clock.addAndGet(ReadAheadBuffer.LIFETIME_NANOS + 1);
+        assertEquals(0, second.get());
     }
 }
