@@ -1,0 +1,21 @@
+package org.fulcrum.runtime.move.job;
+
+/**
+ * A job on its present home node. Records of moves store these fields in this order.
+ *
+ * @param id stays the same for the life of the job; consists of letters, digits and hyphens
+ * @param name name from {@code fulcrum run --name}, or empty
+ * @param user name of the owner
+ * @param startedMillis start of the first process, in milliseconds since 1970
+ * @param epoch 1 at the first home; each job move adds 1
+ * @param firstPid pid of the first process, as this node sees it
+ * @param firstStartTicks start of that process on this node, in clock ticks since boot
+ * @param keeperPid pid of the job's keeper on this node; 0 at the first home
+ */
+public record Job(String id, String name, String command, int uid, String user, long startedMillis, long epoch,
+        int firstPid, long firstStartTicks, int keeperPid) {
+    /** Returns this job as its next home sees it. */
+    Job atNewHome(int pid, long startTicks, int keeper) {
+        return new Job(id, name, command, uid, user, startedMillis, epoch + 1, pid, startTicks, keeper);
+    }
+}

@@ -1,0 +1,30 @@
+package org.fulcrum.runtime.move.job;
+
+import java.util.Optional;
+import java.util.Set;
+
+import java.net.InetSocketAddress;
+
+/** The node, as moves of jobs see it. Implementations are thread-safe. */
+public interface JobHome {
+    /** Returns the processes that a job has right now, including zombies, orphans and deputies. */
+    Set<Integer> members(Job job);
+
+    /** Returns the stream port of a node of the local site, which may be this node. Empty if the node is absent. */
+    Optional<InetSocketAddress> streamPort(String node);
+
+    /** Returns the present or last home of a job, as far as the nodes that answer know. May wait for them. */
+    Optional<String> locate(String jobId);
+
+    /** Returns why this node does not accept a job: its availability, {@code run.accept}, or the job's user. */
+    Optional<String> refusal(Job job);
+
+    /** Returns whether a drain of this node is ordered, so that the machine may shut down at any time. */
+    boolean isDrained();
+
+    /** Records that a job now runs on this node. A restarted runtime may repeat the call. The job may have ended. */
+    void arrived(Job job);
+
+    /** Records that a job has a new home, before its processes on this node end. The call may be repeated. */
+    void left(Job job, String newHome);
+}

@@ -1,0 +1,68 @@
+package org.fulcrum.runtime.move.job;
+
+import java.util.List;
+import org.fulcrum.runtime.api.OperatorException;
+import java.util.OptionalInt;
+import org.fulcrum.runtime.api.MoveResult;
+import java.util.Optional;
+import org.fulcrum.runtime.api.Verdict;
+
+/** Moves whole jobs from and to this node. Thread-safe. */
+public interface JobMoves {
+    /**
+     * Options of a move.
+     *
+     * @param nohup frees the job from terminals, pipes and local files of other processes
+     * @param allowsCpuMismatch accepts a target whose processor lacks instructions that the job may use
+     */
+    record Options(boolean nohup, boolean allowsCpuMismatch) {}
+
+    /**
+     * A move for which this node has a frozen copy of the job.
+     *
+     * @param peer the other node of the move
+     * @param doubt why the job stays frozen; empty while the move makes progress
+     */
+    record OpenMove(Job job, String peer, Optional<String> doubt) {}
+
+    /** Continues the moves of earlier runtimes, and accepts jobs from now on. Must be called once, before any move. */
+    void start(JobHome home);
+
+    /** Returns whether a job could move, without stopping it. Without a node, files count as shared. */
+    Verdict explain(Job job, Optional<String> node, Options options);
+
+    /**
+     * Gives a job a new home, and waits for the result. Members that are away come home first.
+     *
+     * @throws OperatorException {@code in-doubt} if the job stays frozen until the target answers
+     */
+    MoveResult move(Job job, String node, Options options) throws OperatorException;
+
+    /** Returns the moves that have not ended on this node. */
+    List<OpenMove> openMoves();
+
+    /**
+     * Resumes or discards this node's frozen copy of a job.
+     *
+     * @throws OperatorException {@code not-in-doubt}
+     */
+    void resolve(String jobId, boolean resumes) throws OperatorException;
+
+    /**
+     * Returns the status of wait(2) of a job that has moved to this node. The status is stored before the first process
+     * disappears from /proc, and survives a reboot. Empty if the job runs, or has died with its keeper.
+     */
+    OptionalInt waitStatus(Job job);
+
+    /** Returns the directories with the scratch files of a job that has moved to this node, as far as they exist. */
+    List<String> scratchDirectories(Job job);
+
+    /** Returns whether a process is a stub, a child of a stub, or a part of a frozen copy. */
+    boolean owns(int pid);
+
+    /** Returns the id of the job for which a process of this node is the stub. */
+    Optional<String> jobOfStub(int pid);
+
+    /** Returns the ids of the jobs that run elsewhere, but whose standard streams this node relays. */
+    List<String> relayedJobs();
+}
