@@ -274,6 +274,11 @@ static struct texts read_order(void)
 
 	while ((length = getdelim(&word, &size, '\0', stdin)) > 1)
 		append(&order, word);
+	/* A keeper also needs a unit of systemd outside the node's sandbox. Its order is its command line. */
+	if (length >= 0 && order.count == 4 && strcmp(order.items[1], "agent") == 0) {
+		execle(order.items[0], "fulcrum-keeper", "agent", order.items[2], order.items[3], NULL, (char *[]){NULL});
+		err(EX_OSERR, "cannot start %s", order.items[0]);
+	}
 	if (length < 0 || order.count <= OWNER || strlen(order.items[KEY]) != TLS_KEY_BYTES)
 		errx(EX_USAGE, "only the runtime uses this program; use `fulcrum run --home best`");
 	free(word);

@@ -7,7 +7,7 @@ ALL_CFLAGS = $(CFLAGS) $(WARN) -pthread -DFULCRUM_VERSION='"$(VERSION)"'
 
 PROGRAMS := fulcrum-run fulcrum-mpirun fulcrum-vessel fulcrum-idler
 
-all: $(PROGRAMS:%=$(OUT)/%) $(OUT)/fulcrum-job $(OUT)/parasite.bin $(OUT)/usage.bin
+all: $(PROGRAMS:%=$(OUT)/%) $(OUT)/fulcrum-job $(OUT)/fulcrum-keeper $(OUT)/parasite.bin $(OUT)/usage.bin
 
 $(OUT)/%: %.c Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
@@ -21,6 +21,9 @@ $(OUT)/fulcrum-run $(OUT)/fulcrum-job: LDLIBS += -lssl -lcrypto
 $(OUT)/fulcrum-run: $(addprefix ../job/,relay_process.c remote_start.c stand_in.c streams.c) $(JOB)
 $(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
+
+$(OUT)/fulcrum-keeper: $(wildcard ../keeper/*.[ch]) Makefile | $(OUT)
+	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
 
 # parasite.c and usage.c are copied into other processes. They have no libc and no data. Their linker scripts define the
 # addresses of their functions.

@@ -28,6 +28,31 @@ public final class FileControl {
     public static final int SEEK_HOLE = 4;
 
     public static final int SPLICE_F_NONBLOCK = 2;
+    public static final int F_WRLCK = 1;
+    public static final int F_UNLCK = 2;
+    public static final int F_SETFD = 2;
+    public static final int F_SETLK = 6;
+    public static final int F_OFD_GETLK = 36;
+    public static final int F_OFD_SETLK = 37;
+    public static final int F_ADD_SEALS = 1033;
+    public static final int LOCK_SH = 1;
+    public static final int LOCK_EX = 2;
+    public static final int LOCK_NB = 4;
+    public static final int LOCK_UN = 8;
+    public static final int TCSETS = 0x5402;
+    public static final int TIOCGWINSZ = 0x5413;
+    public static final int TIOCSWINSZ = 0x5414;
+    public static final int FIONREAD = 0x541B;
+    public static final int TIOCGSID = 0x5429;
+    public static final int TIOCGPTPEER = 0x5441;
+    public static final int TIOCSPTLCK = 0x4004_5431;
+    public static final int TFD_IOC_SET_TICKS = 0x4008_5400;
+    public static final int POSIX_FADV_DONTNEED = 4;
+    public static final int KCMP_FILE = 0;
+    public static final int KCMP_VM = 1;
+    public static final int KCMP_FILES = 2;
+    public static final int KCMP_FS = 3;
+    public static final int KCMP_EPOLL_TFD = 7;
 
     private FileControl() {}
 }

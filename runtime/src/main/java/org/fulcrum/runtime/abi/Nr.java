@@ -58,6 +58,9 @@ public final class Nr {
     /** writev(2). */
     public static final int WRITEV = 20;
 
+    /** access(2). */
+    public static final int ACCESS = 21;
+
     /** pipe(2). */
     public static final int PIPE = 22;
 
@@ -175,8 +178,41 @@ public final class Nr {
     /** flock(2). */
     public static final int FLOCK = 73;
 
+    /** fsync(2). */
+    public static final int FSYNC = 74;
+
     /** getdents(2). */
     public static final int GETDENTS = 78;
+
+    /** chdir(2). */
+    public static final int CHDIR = 80;
+
+    /** fchdir(2). */
+    public static final int FCHDIR = 81;
+
+    /** rename(2). */
+    public static final int RENAME = 82;
+
+    /** mkdir(2). */
+    public static final int MKDIR = 83;
+
+    /** rmdir(2). */
+    public static final int RMDIR = 84;
+
+    /** link(2). */
+    public static final int LINK = 86;
+
+    /** symlink(2). */
+    public static final int SYMLINK = 88;
+
+    /** readlink(2). */
+    public static final int READLINK = 89;
+
+    /** chmod(2). */
+    public static final int CHMOD = 90;
+
+    /** umask(2). */
+    public static final int UMASK = 95;
 
     /** getrusage(2). */
     public static final int GETRUSAGE = 98;
@@ -187,8 +223,17 @@ public final class Nr {
     /** ptrace(2). */
     public static final int PTRACE = 101;
 
+    /** setuid(2). */
+    public static final int SETUID = 105;
+
+    /** setgid(2). */
+    public static final int SETGID = 106;
+
     /** geteuid(2). */
     public static final int GETEUID = 107;
+
+    /** setpgid(2). */
+    public static final int SETPGID = 109;
 
     /** getgroups(2). */
     public static final int GETGROUPS = 115;
@@ -196,11 +241,26 @@ public final class Nr {
     /** setgroups(2). */
     public static final int SETGROUPS = 116;
 
+    /** getpgid(2). */
+    public static final int GETPGID = 121;
+
     /** setfsuid(2). */
     public static final int SETFSUID = 122;
 
     /** setfsgid(2). */
     public static final int SETFSGID = 123;
+
+    /** capget(2). */
+    public static final int CAPGET = 125;
+
+    /** capset(2). */
+    public static final int CAPSET = 126;
+
+    /** mknod(2). */
+    public static final int MKNOD = 133;
+
+    /** personality(2). */
+    public static final int PERSONALITY = 135;
 
     /** fstatfs(2). */
     public static final int FSTATFS = 138;
@@ -229,6 +289,9 @@ public final class Nr {
     /** munlockall(2). */
     public static final int MUNLOCKALL = 152;
 
+    /** mount(2). */
+    public static final int MOUNT = 165;
+
     /** sched_setaffinity(2). */
     public static final int SCHED_SETAFFINITY = 203;
 
@@ -238,11 +301,29 @@ public final class Nr {
     /** io_getevents(2). */
     public static final int IO_GETEVENTS = 208;
 
+    /** fadvise64(2). */
+    public static final int FADVISE64 = 221;
+
     /** mq_timedsend(2). */
     public static final int MQ_TIMEDSEND = 242;
 
     /** mq_timedreceive(2). */
     public static final int MQ_TIMEDRECEIVE = 243;
+
+    /** unshare(2). */
+    public static final int UNSHARE = 272;
+
+    /** utimensat(2). */
+    public static final int UTIMENSAT = 280;
+
+    /** timerfd_create(2). */
+    public static final int TIMERFD_CREATE = 283;
+
+    /** timerfd_settime(2). */
+    public static final int TIMERFD_SETTIME = 286;
+
+    /** timerfd_gettime(2). */
+    public static final int TIMERFD_GETTIME = 287;
 
     /** prlimit64(2). */
     public static final int PRLIMIT64 = 302;
@@ -391,6 +472,9 @@ public final class Nr {
     /** rt_tgsigqueueinfo(2). */
     public static final int RT_TGSIGQUEUEINFO = 297;
 
+    /** setns(2). */
+    public static final int SETNS = 308;
+
     /** process_vm_readv(2). */
     public static final int PROCESS_VM_READV = 310;
 
@@ -432,6 +516,9 @@ public final class Nr {
 
     /** pkey_free(2). */
     public static final int PKEY_FREE = 331;
+
+    /** statx(2). */
+    public static final int STATX = 332;
 
     /** rseq(2). */
     public static final int RSEQ = 334;

@@ -32,6 +32,20 @@ public final class OpenFlags {
 
     /** Forbids links such as /proc/PID/root, which the kernel would follow with the caller's capabilities. */
     public static final int RESOLVE_NO_MAGICLINKS = 2;
+    public static final int O_RDONLY = 0;
+    public static final int O_NOCTTY = 0x100;
+    public static final int O_TRUNC = 0x200;
+    public static final int O_ASYNC = 0x2000;
+    public static final int O_DIRECTORY = 0x1_0000;
+    public static final int O_PATH = 0x20_0000;
+    public static final int O_TMPFILE = 0x41_0000;
+    public static final int AT_SYMLINK_NOFOLLOW = 0x100;
+    public static final int AT_REMOVEDIR = 0x200;
+    public static final int AT_EMPTY_PATH = 0x1000;
+    public static final int AT_STATX_FORCE_SYNC = 0x2000;
+    public static final int AT_STATX_DONT_SYNC = 0x4000;
+    public static final int MFD_ALLOW_SEALING = 2;
+    public static final int W_OK = 2;
 
     private OpenFlags() {}
 }

@@ -16,6 +16,17 @@ public final class Prctl {
     public static final int PR_SET_THP_DISABLE = 41;
     public static final int PR_GET_THP_DISABLE = 42;
     public static final int PR_TIMER_CREATE_RESTORE_IDS = 77;
+    public static final int PR_SET_PDEATHSIG = 1;
+    public static final int PR_GET_PDEATHSIG = 2;
+    public static final int PR_GET_DUMPABLE = 3;
+    public static final int PR_SET_DUMPABLE = 4;
+    public static final int PR_SET_KEEPCAPS = 8;
+    public static final int PR_CAPBSET_DROP = 24;
+    public static final int PR_GET_SECUREBITS = 27;
+    public static final int PR_SET_CHILD_SUBREAPER = 36;
+    public static final int PR_GET_CHILD_SUBREAPER = 37;
+    public static final int CAP_CHECKPOINT_RESTORE = 40;
+    public static final int LINUX_CAPABILITY_VERSION_3 = 0x2008_0522;
 
     private Prctl() {}
 }

@@ -29,6 +29,10 @@ public final class SignalNumbers {
 
     public static final int SS_ONSTACK = 1;
     public static final int SS_DISABLE = 2;
+    public static final int SIGHUP = 1;
+    public static final int SIGTERM = 15;
+    public static final int SIGEV_SIGNAL = 0;
+    public static final int SIGEV_NONE = 1;
 
     private SignalNumbers() {}
 }

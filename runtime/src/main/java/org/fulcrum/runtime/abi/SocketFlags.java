@@ -55,6 +55,21 @@ public final class SocketFlags {
     public static final int TCP_KEEPINTVL = 5;
     public static final int TCP_USER_TIMEOUT = 18;
     public static final int TCP_ZEROCOPY_RECEIVE = 35;
+    public static final int AF_NETLINK = 16;
+    public static final int NETLINK_SOCK_DIAG = 4;
+    public static final int SOCK_DIAG_BY_FAMILY = 20;
+    public static final int SO_LINGER = 13;
+    public static final int SO_REUSEPORT = 15;
+    public static final int SO_PASSCRED = 16;
+    public static final int IPPROTO_IPV6 = 41;
+    public static final int IPV6_V6ONLY = 26;
+    public static final int TCP_INFO = 11;
+    public static final int SIOCOUTQ = 0x5411;
+    public static final int TCP_ESTABLISHED = 1;
+    public static final int TCP_FIN_WAIT2 = 5;
+    public static final int TCP_CLOSE = 7;
+    public static final int TCP_CLOSE_WAIT = 8;
+    public static final int TCP_LISTEN = 10;
 
     private SocketFlags() {}
 }

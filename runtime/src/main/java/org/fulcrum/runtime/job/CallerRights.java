@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.job;
 
+import org.fulcrum.runtime.linux.sys.JobUnits;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +35,7 @@ public final class CallerRights {
         require(
                 isOffOrAsForJobs(pid, "Seccomp_filters") && isOffOrAsForJobs(pid, "NoNewPrivs"),
                 "a seccomp filter or no_new_privs");
-        long missingCapabilities = ProcFs.statusMask(jobParent(), "CapEff") & ~ProcFs.statusMask(pid, "CapEff");
+        long missingCapabilities = ProcFs.statusMask(JobUnits.parent(), "CapEff") & ~ProcFs.statusMask(pid, "CapEff");
         require(!caller.isRoot() || missingCapabilities == 0, "only some of root's capabilities");
         return new JobOwner(
                 caller.uid(),
@@ -60,7 +62,7 @@ public final class CallerRights {
 
     private static boolean isOffOrAsForJobs(int pid, String key) {
         Optional<String> value = ProcFs.status(pid, key);
-        return value.equals(Optional.of("0")) || value.equals(ProcFs.status(jobParent(), key));
+        return value.equals(Optional.of("0")) || value.equals(ProcFs.status(JobUnits.parent(), key));
     }
 
     private static boolean hasSameFile(int pid, String link) {
@@ -71,10 +73,5 @@ public final class CallerRights {
         }
     }
 
-    /** Returns the process whose restrictions jobs inherit: systemd under the service, or else the runtime. */
-    private static int jobParent() {
-        return JobReception.JOB_SOCKET != null
-                ? 1
-                : (int) ProcessHandle.current().pid();
-    }
+    
 }

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.job;
 
+import org.fulcrum.runtime.linux.sys.JobUnits;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,8 +33,7 @@ public final class JobReception {
     private static final long TOKEN_LIFE_MILLIS = 60_000;
     private static final int KEY_BYTES = 16;
 
-    /** Socket on which systemd starts a {@code fulcrum-job} per connection, outside the node's sandbox. */
-    static final @Nullable String JOB_SOCKET = System.getenv("FULCRUM_JOB_SOCKET");
+    
 
     private final SecureRandom random = new SecureRandom();
     private final StreamServer server;
@@ -88,15 +89,7 @@ public final class JobReception {
                 launcher.toString(),
                 localSocket.toString()));
         words.addAll(owner.words());
-        int pid;
-        if (JOB_SOCKET == null) {
-            Process process = ChildProcesses.start(
-                    new ProcessBuilder(jobProgram.toString()).redirectError(ProcessBuilder.Redirect.INHERIT));
-            pid = handOver(words, process.getOutputStream(), process.getInputStream());
-        } else {
-            SocketChannel unit = SocketChannel.open(UnixDomainSocketAddress.of(JOB_SOCKET));
-            pid = handOver(words, Channels.newOutputStream(unit), Channels.newInputStream(unit));
-        }
+        int pid = JobUnits.start(jobProgram, words);
         connections.addJob(pid, callerNode.name());
         requireAllowed(callerNode); // the node may have been forbidden meanwhile; the error cuts the connection
         stream.socket().release();
@@ -109,17 +102,5 @@ public final class JobReception {
         }
     }
 
-    /** Returns the pid of {@code fulcrum-job}, which sends this number when it has taken the connection. */
-    private static int handOver(List<String> words, OutputStream order, InputStream ready) throws IOException {
-        try (order;
-                ready) {
-            order.write((String.join("\0", words) + "\0\0").getBytes(StandardCharsets.UTF_8));
-            order.flush();
-            String pid = new BufferedReader(new InputStreamReader(ready, StandardCharsets.UTF_8)).readLine();
-            if (pid == null || !pid.matches("[0-9]{1,9}")) {
-                throw new IOException("fulcrum-job has ended before it took the connection");
-            }
-            return Integer.parseInt(pid);
-        }
-    }
+    
 }

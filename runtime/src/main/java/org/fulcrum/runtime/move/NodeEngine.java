@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.move;
 
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.move.job.NodeJobMoves;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -84,6 +87,7 @@ public final class NodeEngine implements Engine {
     private final EngineStop engineStop;
     private final Examination examination;
     private final MovePerformer performer;
+private final NodeJobMoves jobMoves;
     private final ConcurrentLinkedDeque<MoveProgress> activities = new ConcurrentLinkedDeque<>();
     private final AtomicLong moveIds = new AtomicLong();
     private final PauseEstimate pauseEstimate = new PauseEstimate();
@@ -123,7 +127,8 @@ public final class NodeEngine implements Engine {
         examination = new Examination(settings, peers, pauseEstimate, fileComparisons, processes::awayCount);
         Moves moves = new Moves(context, settings.streamAddress(), hostEvents);
         performer = new MovePerformer(moves, examination, recovery, processes);
-        recovery.run(); // a recovered body may ask to come home at once, which needs the performer
+        jobMoves = new NodeJobMoves(settings, context, admission, processes, bringHome);
+recovery.run(); // a recovered body may ask to come home at once, which needs the performer
         postOffice = new PostOffice(
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
         warmUp = settings.warmUp()
@@ -150,7 +155,10 @@ public final class NodeEngine implements Engine {
         return new NodeEngine(settings, peers, credentials, protectsAll);
     }
 
-    /** Returns the stream port. */
+    /** Returns the moves of whole jobs. */
+public JobMoves jobMoves() { return jobMoves; }
+
+/** Returns the stream port. */
     public StreamServer streamServer() {
         return server;
     }
@@ -247,6 +255,11 @@ public final class NodeEngine implements Engine {
                 return move(pid, settings.nodeName(), order); // only an administrator may choose another host
             }
             engineStop.beginMove(process, node);
+// Must follow beginMove: the move of a job first claims a process, and then checks that it is at home.
+if (!node.equals(settings.nodeName()) && jobMoves.owns(pid)) {
+process.endMove();
+return refused("not-now", process(pid) + " cannot be moved now: its job gets a new home");
+}
             process.setPrivilegedAtOrder(privileged);
         } catch (OperatorException e) {
             return refused(e.code(), String.valueOf(e.getMessage()));
@@ -369,6 +382,7 @@ public final class NodeEngine implements Engine {
     @Override
     public void stop(boolean ownStayAway) {
         warmUp.ifPresent(WarmUp::close);
+jobMoves.close();
         admission.setGuestRefusal(Optional.of(settings.nodeName() + " is stopping"));
         engineStop.run(ownStayAway);
         processes.close();

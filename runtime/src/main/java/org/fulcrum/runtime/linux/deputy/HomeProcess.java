@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux.deputy;
 
+import java.util.function.Function;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -332,7 +334,10 @@ public final class HomeProcess implements AutoCloseable {
         restoreThreads(state);
     }
 
-    /** Sends a round of pages of the process to the host. */
+    /** Runs work with the stopped process on its tracer thread. */
+public <T> T call(Function<TracedProcess, T> work) { return tracer.call(() -> work.apply(process)); }
+
+/** Sends a round of pages of the process to the host. */
     public void send(StreamSocket socket, PageRound round, LongConsumer progress) throws IOException {
         PageTransferRunner.send(tracer, process, socket, round, progress);
     }

@@ -59,7 +59,7 @@ public final class FileHashes implements AutoCloseable {
      *
      * @param localPath path that leads to the local file
      */
-    FileIdentity.Match compare(FileIdentity other, String localPath) {
+    public FileIdentity.Match compare(FileIdentity other, String localPath) {
         FileIdentity.Match match = FileStamp.of(localPath)
                 .map(stamp -> identity(other.path(), stamp).match(other))
                 .orElse(FileIdentity.Match.DIFFERENT);

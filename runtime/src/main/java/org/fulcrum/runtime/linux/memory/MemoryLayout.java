@@ -309,7 +309,10 @@ public final class MemoryLayout {
      * Sets the final protection of every mapping. Also sets the addresses of heap, stack and arguments in the kernel
      * (PR_SET_MM_MAP).
      */
-    public void finish() {
+    public void finish() { finish(-1); }
+
+/** Like {@link #finish()}, and makes a descriptor of the process its /proc/PID/exe. With -1, that link stays. */
+public void finish(int executable) {
         List<Step> steps = new ArrayList<>(copies.finishSteps());
         protectedRanges.forEach(o -> steps.add(protect(o, o.protection())));
         steps.addAll(ProtectionKeys.finishSteps(image, earlierMappings));
@@ -325,7 +328,7 @@ public final class MemoryLayout {
         long auxv = payload.add(image.auxiliaryVector());
         java.nio.ByteBuffer map = java.nio.ByteBuffer.allocate(MM_MAP_BYTES).order(java.nio.ByteOrder.LITTLE_ENDIAN);
         image.memoryMap().forEach(map::putLong);
-        map.putLong(auxv).putInt(image.auxiliaryVector().length).putInt(-1);
+        map.putLong(auxv).putInt(image.auxiliaryVector().length).putInt(executable);
         long at = payload.add(map.array());
         payload.write();
         steps.add(Step.of("PR_SET_MM_MAP", Nr.PRCTL, PR_SET_MM, PR_SET_MM_MAP, at, MM_MAP_BYTES, 0));

@@ -33,7 +33,7 @@ public final class KernelText {
     }
 
     /** Returns the rest of the first line that begins with a key. */
-    static Optional<String> value(String text, String key) {
+    public static Optional<String> value(String text, String key) {
         int at = text.indexOf(key);
         while (at > 0 && text.charAt(at - 1) != '\n') {
             at = text.indexOf(key, at + 1);

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux.proc;
 
+import static org.fulcrum.runtime.abi.FileControl.KCMP_FILE;
+
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -12,7 +14,7 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 
 /** Finds out whether several processes share an open file, and with it the file offset (kcmp(2)). Thread-safe. */
 public final class OpenFileUsers {
-    private static final int KCMP_FILE = 0;
+    
 
     /** A process can pass the file to a child and end during the search. So each further pass checks new processes. */
     private static final int MAX_PASSES = 8;

@@ -181,7 +181,7 @@ public final class ProcFs {
     }
 
     /** Returns the numbers among the names in a directory of /proc. */
-    static List<Integer> numbersIn(Path directory) throws IOException {
+    public static List<Integer> numbersIn(Path directory) throws IOException {
         List<Integer> numbers = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {

@@ -11,12 +11,22 @@ import org.fulcrum.runtime.platform.ThreadTimer;
 public final class TimerList {
     /** An entry of /proc/PID/timers (proc_pid_timers(5)). */
     private static final Pattern ENTRY = Pattern.compile(
-            "ID: (\\d+)\\s+signal: (\\d+)/([0-9a-f]+)\\s+notify: signal/tid\\.(\\d+)\\s+ClockID: (-?\\d+)");
+            "ID: (\\d+)\\s+signal: (\\d+)/([0-9a-f]+)\\s+notify: (\\w+/[pt]id\\.\\d+)\\s+ClockID: (-?\\d+)");
 
     private TimerList() {}
 
     /** Returns the timers of a process without their remaining times. Their thread ids are those on this node. */
     public static List<ThreadTimer> read(int pid) {
+return readAll(pid).stream().filter(timer -> timer.tid() > 0).toList();
+}
+
+private static int receiver(String notify) {
+if (notify.contains("/tid.")) { return Integer.parseInt(notify.substring(notify.indexOf('.') + 1)); }
+return notify.startsWith("none") ? ThreadTimer.NOBODY : ThreadTimer.WHOLE_PROCESS;
+}
+
+/** Like {@link #read}, but also returns the timers that signal no specific thread. */
+public static List<ThreadTimer> readAll(int pid) {
         List<ThreadTimer> timers = new ArrayList<>();
         Matcher entry = ENTRY.matcher(ProcFs.text(pid, "timers").orElse(""));
         while (entry.find()) {
@@ -25,7 +35,7 @@ public final class TimerList {
                     Integer.parseInt(entry.group(5)),
                     Integer.parseInt(entry.group(2)),
                     Long.parseUnsignedLong(entry.group(3), 16),
-                    Integer.parseInt(entry.group(4)),
+                    receiver(entry.group(4)),
                     0,
                     0));
         }

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.linux.state;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGEV_SIGNAL;
+import static org.fulcrum.runtime.abi.ClockFlags.SIGEV_NONE;
+
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME;
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME_ALARM;
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_REALTIME;
@@ -66,9 +69,16 @@ public final class ThreadTimers {
     }
 
     /** Returns all timers with their remaining times. */
-    List<ThreadTimer> read() {
-        List<ThreadTimer> read = new ArrayList<>();
-        for (ThreadTimer t : withExistingThreads()) {
+    List<ThreadTimer> read() { return withTimes(withExistingThreads()); }
+
+/** Like {@link #read}, but also returns the timers that signal no specific thread. */
+public List<ThreadTimer> readAll() {
+return withTimes(TimerList.readAll(process.pid()).stream().filter(t -> t.tid() <= 0 || process.homeTid(t.tid()) != 0).sorted(Comparator.comparingInt(ThreadTimer::id)).toList());
+}
+
+private List<ThreadTimer> withTimes(List<ThreadTimer> timers) {
+List<ThreadTimer> read = new ArrayList<>();
+for (ThreadTimer t : timers) {
             Injection.Payload payload = process.injection().new Payload();
             long at = payload.reserve(ITIMERSPEC_BYTES);
             payload.write();
@@ -77,7 +87,7 @@ public final class ThreadTimers {
             long interval = nanos(times);
             long left = nanos(times);
             read.add(new ThreadTimer(
-                    t.id(), t.clock(), t.signal(), t.value(), process.homeTid(t.tid()), interval, left));
+                    t.id(), t.clock(), t.signal(), t.value(), t.tid() > 0 ? process.homeTid(t.tid()) : t.tid(), interval, left));
         }
         return read;
     }
@@ -99,7 +109,7 @@ public final class ThreadTimers {
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(timer.value())
                 .putInt(timer.signal())
-                .putInt(SIGEV_THREAD_ID)
+                .putInt(switch (timer.tid()) { case ThreadTimer.WHOLE_PROCESS -> SIGEV_SIGNAL; case ThreadTimer.NOBODY -> SIGEV_NONE; default -> SIGEV_THREAD_ID; })
                 .putInt(timer.tid())
                 .array());
         long number = payload.add(ByteBuffer.allocate(Long.BYTES)

@@ -62,10 +62,22 @@ public final class Clocks {
      */
     public static Reading offsetsFor(Reading wanted) throws IOException {
         Reading now = now();
+        Reading own = offsetsOf("self");
+        return new Reading(own.monotonic() + wanted.monotonic() - now.monotonic(), own.boot() + wanted.boot() - now.boot());
+    }
+
+    /** Returns the current values of the clocks of a process, which may have a time namespace of its own. */
+    public static Reading of(int pid) throws IOException {
+        Reading its = offsetsOf(Integer.toString(pid));
+        Reading own = offsetsOf("self");
+        Reading now = now();
+        return new Reading(now.monotonic() + its.monotonic() - own.monotonic(), now.boot() + its.boot() - own.boot());
+    }
+
+    private static Reading offsetsOf(String process) throws IOException {
         long monotonic = 0;
         long boot = 0;
-        Path offsetsFile = Path.of("/proc/self/timens_offsets");
-        for (String line : Files.readAllLines(offsetsFile)) {
+        for (String line : Files.readAllLines(Path.of("/proc", process, "timens_offsets"))) {
             String[] words = line.strip().split("\\s+");
             long offset = Long.parseLong(words[1]) * NANOS_PER_SECOND + Long.parseLong(words[2]);
             if (words[0].equals("monotonic")) {
@@ -74,7 +86,7 @@ public final class Clocks {
                 boot = offset;
             }
         }
-        return new Reading(monotonic + wanted.monotonic() - now.monotonic(), boot + wanted.boot() - now.boot());
+        return new Reading(monotonic, boot);
     }
 
     private static long read(int clock) {

@@ -305,7 +305,10 @@ public final class TracedProcess {
         return vdso;
     }
 
-    /** Makes threads execute further calls in the vdso. Only single calls are possible there. */
+    /** Must be called after the runtime has moved the vdso. */
+public void forgetVdso() { vdso = null; }
+
+/** Makes threads execute further calls in the vdso. Only single calls are possible there. */
     public void injectInVdso() {
         injection.useInjectionPoint(vdso().prepare());
     }
@@ -397,6 +400,15 @@ public final class TracedProcess {
             }
             blockSignals(homeTid);
         }
+    }
+
+    /** Detaches from all threads, which then stay in the waiting loop until a tracer restores their registers. */
+    public void leaveInWaitingLoop() {
+        enterWaitingLoop();
+        if (vdso().waitingLoop() == 0) {
+            throw new IllegalStateException("the vdso of this kernel has no room for the waiting loop");
+        }
+        threads().forEach(tid -> ptrace.detach(hostTid(tid)));
     }
 
     /**

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.move.rules;
 
+import java.util.function.Consumer;
+import org.fulcrum.runtime.guest.MemoryPromises;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,17 +55,7 @@ public final class Admission {
         List<Reason> reasons = new ArrayList<>();
         guestRefusal.map(Finding.CORDONED::blocker).ifPresent(reasons::add);
         Limits.ofHost(settings.nodeName(), guestBodies.count()).ifPresent(reasons::add);
-        long available = guestBodies.promises().unpromised(availableBytes);
-        if (request.bytes() < 0 || request.bytes() > available - SPARE_BYTES) {
-            reasons.add(Finding.NO_MEMORY.blocker(
-                    "%s has %.0f MB free, the process needs %.0f MB, and %.0f MB must stay free"
-                            .formatted(
-                                    settings.nodeName(),
-                                    Math.max(0, available) / 1e6,
-                                    request.bytes() / 1e6,
-                                    SPARE_BYTES / 1e6)));
-        }
-        addProcessorReasons(request.cpu(), reasons);
+addRoomReasons("process", request.bytes(), request.cpu(), reasons);
         reasons.addAll(kernelReasons(settings.nodeName(), KernelFeatures.lacking()));
         if (reasons.stream().noneMatch(r -> r.severity() == Reason.Severity.BLOCKER)) {
             Finding finding = request.site().equals(settings.site()) ? Finding.UNWELCOME : Finding.FOREIGN;
@@ -92,7 +85,29 @@ public final class Admission {
                 .toList();
     }
 
-    private void addProcessorReasons(Reservation.Cpu cpu, List<Reason> reasons) {
+    /** Returns the findings about memory and processor for a whole job. Promises the memory unless one is a blocker. */
+public synchronized List<Reason> admitJob(long bytes, Reservation.Cpu cpu, Consumer<MemoryPromises.Promise> promised) {
+List<Reason> reasons = new ArrayList<>();
+addRoomReasons("job", bytes, cpu, reasons);
+if (reasons.stream().noneMatch(r -> r.severity() == Reason.Severity.BLOCKER)) { promised.accept(guestBodies.promises().promise(bytes)); }
+return reasons;
+}
+
+private void addRoomReasons(String subject, long bytes, Reservation.Cpu cpu, List<Reason> reasons) {
+        long available = guestBodies.promises().unpromised(availableBytes);
+        if (bytes < 0 || bytes > available - SPARE_BYTES) {
+            reasons.add(Finding.NO_MEMORY.blocker(
+                    "%s has %.0f MB free, the %s needs %.0f MB, and %.0f MB must stay free"
+                            .formatted(
+                                    settings.nodeName(),
+                                    Math.max(0, available) / 1e6, subject,
+                                    bytes / 1e6,
+                                    SPARE_BYTES / 1e6)));
+        }
+        addProcessorReasons(cpu, reasons);
+}
+
+private void addProcessorReasons(Reservation.Cpu cpu, List<Reason> reasons) {
         String lacks = "the processor of " + settings.nodeName() + " lacks ";
         List<String> missing = missingFeatures(cpu.needs());
         if (!missing.isEmpty()) {

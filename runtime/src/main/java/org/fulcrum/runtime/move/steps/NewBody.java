@@ -101,7 +101,7 @@ final class NewBody implements MoveTarget {
         int nice = Niceness.lowestAboveZero(ProcFs.threads(process.pid()));
         byte[] processors =
                 Scheduling.processorsOf((int) ProcessHandle.current().pid());
-        Clocks.Reading now = Clocks.now(); // must come last: the clocks of the body are behind by the time from here
+        Clocks.Reading now = programClocks(); // must come last: the clocks of the body are behind by the time from here
         return new Wire.Prepare(
                 process.key().home(),
                 process.pid(),
@@ -119,7 +119,11 @@ final class NewBody implements MoveTarget {
                 source);
     }
 
-    private List<FileIdentity> fileIdentities() throws MoveFailed {
+    private Clocks.Reading programClocks() throws MoveFailed {
+try { return Clocks.of(process.pid()); } catch (IOException e) { throw new MoveFailed("ended", "process " + process.pid() + " has ended", true); }
+}
+
+private List<FileIdentity> fileIdentities() throws MoveFailed {
         try {
             return MissingFiles.identities(
                     FileWatches.of(process.pid()).comparable(ProcFs.mappings(process.pid())), context.hashes());
@@ -141,7 +145,7 @@ final class NewBody implements MoveTarget {
                 throw new IOException("its token names no issuer");
             }
             List<String> missing = Wire.texts(new FrameReader(r.bytes(1 << 20)));
-            clockLagNanos = Clocks.now().monotonic() - sent.monotonicNanos() - r.int64(); // the frames' round trip
+            clockLagNanos = programClocks().monotonic() - sent.monotonicNanos() - r.int64(); // the frames' round trip
             if (clockLagNanos > TimeUnit.SECONDS.toNanos(MAX_CLOCK_LAG_SECONDS)) {
                 throw new MoveFailed(
                         "timeout",

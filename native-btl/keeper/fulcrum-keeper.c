@@ -1,0 +1,130 @@
+/*
+ * fulcrum-keeper: the processes that Fulcrum adds to a job with a new home (docs/job-moves.md).
+ *
+ *   fulcrum-keeper agent PID FD   executes system calls for the runtime PID, over that runtime's socket FD
+ *   fulcrum-keeper stub JOB MASK  stands in for a job at its first home (stub.c)
+ *
+ * The runtime builds a job from agents: one becomes the keeper, and one becomes each process. An agent ends when its
+ * socket closes. So an unfinished job disappears with the runtime.
+ */
+#define _GNU_SOURCE
+#include <err.h>
+#include <errno.h>
+#include <linux/sched.h>
+#include <signal.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#include "stub.h"
+
+/* These numbers are also in Agent.java. */
+enum { CHANNEL = 0, DATA_BYTES = 64 << 10 };
+enum { ORDER_ADDRESS = -1, ORDER_FORK = -2, ORDER_KEEP = -3 };
+
+/* A request. The answer has the same size, with the result in place of the number. */
+static struct message {
+	long number;
+	long arguments[6];
+	char data[DATA_BYTES];
+} message;
+
+static void keep_only(int fd)
+{
+	if (dup2(fd, CHANNEL) < 0 || syscall(SYS_close_range, CHANNEL + 1U, ~0U, 0U) != 0)
+		_exit(EX_OSERR);
+}
+
+/* Creates an agent. Returns its pidfd in the parent, and 0 in the child. */
+static long fork_agent(uint64_t flags, pid_t pid, int exit_signal, int channel)
+{
+	int pidfd = -1;
+	struct clone_args args = {.flags = flags | CLONE_PIDFD,
+				  .pidfd = (uintptr_t)&pidfd,
+				  .exit_signal = (uint64_t)exit_signal,
+				  .set_tid = pid == 0 ? 0 : (uintptr_t)&pid,
+				  .set_tid_size = pid != 0};
+	long child = syscall(SYS_clone3, &args, sizeof(args));
+
+	if (child == 0)
+		keep_only(channel);
+	return child > 0 ? pidfd : child;
+}
+
+static int wait_status(const siginfo_t *end)
+{
+	if (end->si_code == CLD_EXITED)
+		return W_EXITCODE(end->si_status, 0);
+	return end->si_status | (end->si_code == CLD_DUMPED ? WCOREFLAG : 0);
+}
+
+/* Reaps children until there are none. Stores the status of the job's first process before that process disappears. */
+static __attribute__((noreturn)) void keep(pid_t first, int status_file)
+{
+	siginfo_t end;
+
+	close(CHANNEL);
+	while (waitid(P_ALL, 0, &end, WEXITED | WNOWAIT | __WALL) == 0) {
+		/* The file's offset is shared. If it is not 0, a later process has got the same pid. */
+		if (end.si_pid == first && lseek(status_file, 0, SEEK_CUR) == 0) {
+			dprintf(status_file, "%d\n", wait_status(&end));
+			fsync(status_file);
+		}
+		waitpid(end.si_pid, NULL, __WALL);
+	}
+	_exit(EXIT_SUCCESS);
+}
+
+static void serve(void)
+{
+	const long *a = message.arguments;
+	ssize_t bytes;
+
+	while ((bytes = read(CHANNEL, &message, sizeof(message))) >= (ssize_t)offsetof(struct message, data)) {
+		long number = message.number, result = 0;
+
+		if (number == ORDER_ADDRESS)
+			result = (long)message.data;
+		else if (number == ORDER_FORK)
+			result = fork_agent((uint64_t)a[0], (pid_t)a[1], (int)a[2], (int)a[3]);
+		else if (number != ORDER_KEEP)
+			result = syscall(number, a[0], a[1], a[2], a[3], a[4], a[5]);
+		if (number == ORDER_FORK && result == 0)
+			continue;
+		message.number = result == -1 ? -errno : result;
+		if (write(CHANNEL, &message, (size_t)bytes) != bytes)
+			return;
+		if (number == ORDER_KEEP)
+			keep((pid_t)a[0], (int)a[1]);
+	}
+}
+
+int main(int argc, char **argv)
+{
+	sigset_t blocked;
+	int channel;
+
+	if (argc == 4 && strcmp(argv[1], "stub") == 0)
+		stub_run(strtoull(argv[3], NULL, 16));
+	if (argc != 4 || strcmp(argv[1], "agent") != 0)
+		errx(EX_USAGE, "only the runtime uses this program; use `fulcrum migrate --job`");
+	setsid();
+	/* A blocked SIGCHLD would stay pending in an agent that becomes a process of the job. */
+	sigfillset(&blocked);
+	sigdelset(&blocked, SIGCHLD);
+	sigprocmask(SIG_SETMASK, &blocked, NULL);
+	signal(SIGCHLD, SIG_DFL);
+	channel = (int)syscall(SYS_pidfd_getfd, syscall(SYS_pidfd_open, atoi(argv[2]), 0), atoi(argv[3]), 0);
+	if (channel < 0 || chdir("/") != 0)
+		err(EX_OSERR, "cannot take over the runtime's socket");
+	dprintf(STDOUT_FILENO, "%d\n", (int)getpid());
+	keep_only(channel);
+	serve();
+	return EXIT_SUCCESS;
+}

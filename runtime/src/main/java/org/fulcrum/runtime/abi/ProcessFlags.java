@@ -1,0 +1,21 @@
+package org.fulcrum.runtime.abi;
+
+/** Flags of clone(2), mount(2) and waitid(2). */
+public final class ProcessFlags {
+    public static final int CLONE_NEWTIME = 0x80;
+    public static final int CLONE_NEWNS = 0x2_0000;
+    public static final int CLONE_NEWIPC = 0x800_0000;
+    public static final int CLONE_NEWPID = 0x2000_0000;
+    public static final int MS_NOSUID = 2;
+    public static final int MS_NODEV = 4;
+    public static final int MS_NOEXEC = 8;
+    public static final int MS_REMOUNT = 0x20;
+    public static final int MS_BIND = 0x1000;
+    public static final int MS_REC = 0x4000;
+    public static final int MS_SLAVE = 0x8_0000;
+    public static final int P_PID = 1;
+    public static final int WEXITED_ALL = 0x4000_0004;
+    public static final int WNOWAIT = 0x100_0000;
+
+    private ProcessFlags() {}
+}

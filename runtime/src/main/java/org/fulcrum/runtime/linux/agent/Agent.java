@@ -1,0 +1,188 @@
+package org.fulcrum.runtime.linux.agent;
+
+import java.nio.ByteOrder;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import java.nio.file.Path;
+import org.fulcrum.runtime.linux.proc.KernelText;
+import java.io.IOException;
+import org.fulcrum.runtime.abi.Errno;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_SEQPACKET_CLOEXEC;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_DUMPABLE;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.platform.job.JobUser;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import java.util.List;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import java.nio.ByteBuffer;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.JobUnits;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
+
+/** A process that executes system calls for the runtime (native-btl/keeper). It ends when this object is closed. */
+public final class Agent implements SystemCalls, AutoCloseable {
+    private static final int CHANNEL = 0;
+    private static final int HEAD_BYTES = 56;
+    private static final int DATA_BYTES = 64 << 10;
+    private static final int ORDER_ADDRESS = -1;
+    private static final int ORDER_FORK = -2;
+    private static final int ORDER_KEEP = -3;
+
+    /** Timeout for one call. A file server may not answer, and the job may be frozen meanwhile. */
+    private static final long TIMEOUT_SECONDS = 60;
+
+    private final NativeMemory message = new NativeMemory(HEAD_BYTES + DATA_BYTES);
+    private final int socket;
+    private final int pidfd;
+    private long dataAddress;
+    private boolean closed;
+
+    /** The unpacked programs {@code fulcrum-job} and {@code fulcrum-keeper}. */
+    public record Programs(Path job, Path keeper) {}
+
+    private interface Start {
+        /** Starts an agent that gets a copy of a socket. Returns its pidfd. */
+        int with(int socket) throws IOException;
+    }
+
+    private Agent(Start start) {
+        ByteBuffer ends = ints(0, 0);
+        RUNTIME.require("socketpair", Nr.SOCKETPAIR, AF_UNIX, SOCK_SEQPACKET_CLOEXEC, 0, ends);
+        socket = ends.getInt(0);
+        try {
+            RUNTIME.call(Nr.SETSOCKOPT, socket, SOL_SOCKET, SO_RCVTIMEO, longs(TIMEOUT_SECONDS, 0), 2 * Long.BYTES);
+            pidfd = start.with(ends.getInt(Integer.BYTES));
+        } catch (IOException | RuntimeException e) {
+            Descriptors.close(socket);
+            throw new IllegalStateException(e.getMessage(), e);
+        } finally {
+            Descriptors.close(ends.getInt(Integer.BYTES));
+        }
+    }
+
+    /** Starts an agent with the rights of root. */
+    public static Agent start(Programs programs) {
+        String runtime = Long.toString(ProcessHandle.current().pid());
+        Agent agent = new Agent(end -> Descriptors.pidfd(JobUnits.start(
+                programs.job(), List.of(programs.keeper().toString(), "agent", runtime, Integer.toString(end)))));
+        agent.dataAddress = agent.call(ORDER_ADDRESS);
+        return agent;
+    }
+
+    /**
+     * Creates a child, which inherits no descriptors.
+     *
+     * @param flags flags of clone(2)
+     * @param pid pid of the child in this agent's namespace; 0 for any
+     */
+    public Agent fork(long flags, int pid, int exitSignal) {
+        Agent child = new Agent(end -> {
+            int given = give(end);
+            long created = call(ORDER_FORK, flags, pid, exitSignal, given);
+            call(Nr.CLOSE, given);
+            return take((int) Kernel.check(created, "creating process " + pid));
+        });
+        child.dataAddress = dataAddress;
+        return child;
+    }
+
+    /** Returns the pid of the agent in the runtime's namespace. */
+    public int localPid() {
+        return (int) KernelText.field(KernelFiles.read(Path.of("/proc/self/fdinfo/" + pidfd)), "Pid:").orElseThrow();
+    }
+
+    @Override
+    public long call(int nr, Object... arguments) {
+        return receive(send(nr, arguments));
+    }
+
+    /** Starts a call from which the agent does not return. */
+    public void endBy(int nr, Object... arguments) {
+        PackedArguments unusedAnswer = send(nr, arguments);
+        close();
+    }
+
+    private PackedArguments send(int nr, Object... arguments) {
+        if (closed) {
+            throw new IllegalStateException("the agent has ended");
+        }
+        PackedArguments packed = new PackedArguments(dataAddress, arguments);
+        message.putLong(0, nr);
+        for (int i = 0; i < packed.registers().length; i++) {
+            message.putLong((i + 1L) * Long.BYTES, packed.registers()[i]);
+        }
+        message.put(HEAD_BYTES, packed.data(), 0, packed.data().length);
+        long bytes = (long) HEAD_BYTES + packed.data().length;
+        Kernel.check(Kernel.call(Nr.SENDTO, socket, message.address(), bytes, MSG_NOSIGNAL, 0, 0), "sending to an agent");
+        return packed;
+    }
+
+    private long receive(PackedArguments packed) {
+        long bytes;
+        do {
+            bytes = Kernel.call(Nr.READ, socket, message.address(), message.size());
+        } while (bytes == -Errno.EINTR);
+        if (bytes != (long) HEAD_BYTES + packed.data().length) {
+            close();
+            throw new IllegalStateException("an agent was killed, or has not answered for " + TIMEOUT_SECONDS + " s");
+        }
+        packed.takeResults(message.get(HEAD_BYTES, packed.data().length));
+        return message.getLong(0);
+    }
+
+    /** Copies a descriptor of the runtime into the agent. Returns its number there. */
+    public int give(int fd) {
+        ByteBuffer header = ByteBuffer.wrap(Descriptors.message(dataAddress, -1)).order(ByteOrder.LITTLE_ENDIAN);
+        PackedArguments packed = send(Nr.RECVMSG, CHANNEL, header, 0);
+        Descriptors.send(socket, fd);
+        Kernel.check(receive(packed), "giving a descriptor to an agent");
+        return header.getInt(Descriptors.MESSAGE_DESCRIPTOR);
+    }
+
+    /** Moves a descriptor of the agent into the runtime. Returns its number there. */
+    public int take(int fd) {
+        int copy = Descriptors.copyFromProcess(pidfd, fd);
+        call(Nr.CLOSE, fd);
+        return (int) Kernel.check(copy, "taking a descriptor from an agent");
+    }
+
+    /** Makes the agent a process of a user. The user cannot trace the agent. */
+    public void become(JobUser user) {
+        int[] groups = user.groups().stream().mapToInt(Integer::intValue).toArray();
+        require("setting the job's groups", Nr.SETGROUPS, groups.length, ints(groups));
+        require("setting the job's group", Nr.SETGID, user.gid());
+        require("setting the job's user", Nr.SETUID, user.uid());
+        require("PR_SET_DUMPABLE", Nr.PRCTL, PR_SET_DUMPABLE, 0);
+    }
+
+    /** Writes a file of the kernel. */
+    public void write(String path, String text) {
+        int fd = require("opening " + path, Nr.OPEN, path, O_WRONLY);
+        require("writing " + path, Nr.WRITE, fd, text, text.length());
+        call(Nr.CLOSE, fd);
+    }
+
+    /**
+     * Lets the agent outlive the runtime. From now on, it only reaps its children.
+     *
+     * @param statusFile descriptor of the runtime; the file receives the status of process {@code firstPid}
+     */
+    public void keep(int firstPid, int statusFile) {
+        require("starting the keeper", ORDER_KEEP, firstPid, give(statusFile));
+        close();
+    }
+
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            Descriptors.close(socket);
+            Descriptors.close(pidfd);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package org.fulcrum.runtime.linux.agent;
+
+import java.nio.ByteBuffer;
+import static org.fulcrum.runtime.abi.OpenFlags.PATH_MAX;
+import org.fulcrum.runtime.abi.Errno;
+import static org.fulcrum.runtime.abi.StatLayout.S_IWUSR;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
+import org.fulcrum.runtime.abi.Nr;
+import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
+
+/** Small questions about files and descriptors. */
+public final class FileCalls {
+    private static final int STATFS_BYTES = 120;
+    private static final int STATFS_FLAGS = 80;
+    private static final long NFS_MAGIC = 0x6969;
+
+    private FileCalls() {}
+
+    /** Returns the content of a symbolic link; empty if there is none. */
+    public static String link(SystemCalls calls, String path) {
+        ByteBuffer target = struct(PATH_MAX);
+        calls.call(Nr.READLINK, path, target, PATH_MAX);
+        return SystemCalls.text(target, 0);
+    }
+
+    /** Returns the directory of an absolute path. */
+    public static String parent(String path) {
+        return path.substring(0, Math.max(1, path.lastIndexOf('/')));
+    }
+
+    /** Returns whether a path is a directory, or is below it. */
+    public static boolean isIn(String path, String directory) {
+        return path.equals(directory) || path.startsWith(directory + "/");
+    }
+
+    /** Returns whether a link in /proc/PID/fd or /proc/PID/map_files stands for a file that is open for writing. */
+    public static boolean isOpenForWriting(String link) {
+        return FileStatus.of(RUNTIME, link).filter(status -> (status.mode() & S_IWUSR) != 0).isPresent();
+    }
+
+    /** Returns whether a descriptor of the runtime is a file on NFS. */
+    public static boolean isOnNfs(int fd) {
+        ByteBuffer system = struct(STATFS_BYTES);
+        return RUNTIME.call(Nr.FSTATFS, fd, system) == 0 && system.getLong(0) == NFS_MAGIC;
+    }
+
+    /** Returns MS_NOEXEC if a path is mounted with this flag, else 0. */
+    public static long noExecFlag(SystemCalls calls, String path) {
+        ByteBuffer system = struct(STATFS_BYTES);
+        calls.call(Nr.STATFS, path, system);
+        return system.getLong(STATFS_FLAGS) & MS_NOEXEC;
+    }
+
+    /** Returns the number that an ioctl reports for a descriptor of the runtime; 0 if the call fails. */
+    public static int number(int fd, long request) {
+        ByteBuffer number = ints(0);
+        RUNTIME.call(Nr.IOCTL, fd, request, number);
+        return number.getInt(0);
+    }
+
+    /** Returns the events of poll(2) that a descriptor of the runtime has now. */
+    public static int events(int fd) {
+        ByteBuffer entry = ints(fd, POLLIN);
+        RUNTIME.call(Nr.POLL, entry, 1, 0);
+        return entry.getChar(6);
+    }
+
+    /** Waits until one of two descriptors of the runtime has events. A negative descriptor or timeout means none. */
+    public static void awaitEvents(int first, int second, int timeoutMillis) {
+        while (RUNTIME.call(Nr.POLL, ints(first, POLLIN, second, POLLIN), 2, timeoutMillis) == -Errno.EINTR) {}
+    }
+
+    /** Returns a struct flock. */
+    public static ByteBuffer lock(int type, long start, long length) {
+        return longs(type, start, length, 0);
+    }
+}

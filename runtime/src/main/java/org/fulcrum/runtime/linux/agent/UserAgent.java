@@ -1,0 +1,150 @@
+package org.fulcrum.runtime.linux.agent;
+
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
+import java.util.Collections;
+import java.nio.charset.StandardCharsets;
+import org.fulcrum.runtime.abi.Nr;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_STATX_FORCE_SYNC;
+import org.fulcrum.runtime.platform.job.JobUser;
+import java.util.List;
+import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_DONTNEED;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+
+/** An agent with exactly the rights of a job's user. It makes all calls that name the user's files. */
+public final class UserAgent implements SystemCalls, AutoCloseable {
+    private static final int LISTING_BYTES = 16 << 10;
+    private static final int ENTRY_LENGTH = 16;
+    private static final int ENTRY_NAME = 19;
+
+    private final Agent agent;
+    private final JobUser user;
+    private final int ownDescriptors;
+
+    /**
+     * Takes over an agent of root.
+     *
+     * @param keeperPid keeper whose mounts and System V objects the agent must see; 0 for the agent's own
+     */
+    public UserAgent(Agent agent, JobUser user, int keeperPid) {
+        this.agent = agent;
+        this.user = user;
+        try {
+            ownDescriptors = agent.require("opening /proc", Nr.OPEN, "/proc/self/fd", O_PATH);
+            if (keeperPid != 0) {
+                int keeper = agent.require("finding the keeper", Nr.PIDFD_OPEN, keeperPid, 0);
+                agent.require("entering the job's namespaces", Nr.SETNS, keeper, CLONE_NEWNS | CLONE_NEWIPC);
+            }
+            agent.call(Nr.UMASK, 0);
+            agent.become(user);
+        } catch (RuntimeException e) {
+            agent.close();
+            throw e;
+        }
+    }
+
+    public JobUser user() {
+        return user;
+    }
+
+    @Override
+    public long call(int nr, Object... arguments) {
+        return agent.call(nr, arguments);
+    }
+
+    /** Moves a descriptor of the agent into the runtime. Returns its number there. */
+    public int take(int fd) {
+        return agent.take(fd);
+    }
+
+    /** Opens a file. Returns a descriptor of the runtime, or a negative errno. Only the user may use a new file. */
+    public int tryOpen(String path, int flags) {
+        int fd = (int) call(Nr.OPEN, path, flags | O_NOCTTY, 0700);
+        return fd < 0 ? fd : take(fd);
+    }
+
+    /** Like {@link #tryOpen}, but throws {@link KernelException}. */
+    public int open(String path, int flags) {
+        return (int) Kernel.check(tryOpen(path, flags), "opening " + path + " as the job's user");
+    }
+
+    /** Opens the file behind a descriptor of the runtime again, even if the file has no name. */
+    public int reopen(int fd, int flags, String description) {
+return (int) Kernel.check(tryReopen(fd, flags), "opening " + description + " as the job's user");
+}
+
+/** Like {@link #reopen}, but returns a negative errno. */
+public int tryReopen(int fd, int flags) { int given = agent.give(fd);
+        long opened = call(Nr.OPENAT, ownDescriptors, Integer.toString(given), (flags & ~O_NOFOLLOW) | O_NOCTTY);
+        call(Nr.CLOSE, given);
+        return opened < 0 ? (int) opened : take((int) opened);
+    }
+
+    /** Returns the text of a file of the kernel; empty if there is no such file. */
+public String read(String path) {
+StringBuilder text = new StringBuilder();
+long fd = call(Nr.OPEN, path, O_RDONLY);
+ByteBuffer part = struct(LISTING_BYTES);
+long bytes;
+while ((bytes = call(Nr.READ, fd, part, LISTING_BYTES)) > 0) { text.append(new String(head(part, (int) bytes), StandardCharsets.ISO_8859_1)); }
+call(Nr.CLOSE, fd);
+return text.toString();
+}
+
+/** Drops what this node has cached of a file on a server. NFS needs both calls. */
+    public void refresh(String path) {
+        if (FileStatus.of(this, AT_FDCWD, path, AT_STATX_FORCE_SYNC).isPresent()) {
+            long fd = call(Nr.OPEN, path, O_NONBLOCK | O_NOCTTY);
+            call(Nr.FADVISE64, fd, 0, 0, POSIX_FADV_DONTNEED);
+            call(Nr.CLOSE, fd);
+        }
+    }
+
+    /** Returns the paths of the entries of a directory, sorted. Empty if the user cannot read the directory. */
+    public List<String> list(String directory) {
+        List<String> paths = new ArrayList<>();
+        long fd = call(Nr.OPEN, directory, O_DIRECTORY | O_NOFOLLOW);
+        ByteBuffer listing = struct(LISTING_BYTES);
+        long bytes;
+        while (fd >= 0 && (bytes = require("listing " + directory, Nr.GETDENTS64, fd, listing, LISTING_BYTES)) > 0) {
+            for (int at = 0; at < bytes; at += listing.getChar(at + ENTRY_LENGTH)) {
+                String name = SystemCalls.text(listing, at + ENTRY_NAME);
+                if (!name.equals(".") && !name.equals("..")) {
+                    paths.add(directory + "/" + name);
+                }
+            }
+        }
+        call(Nr.CLOSE, fd);
+        Collections.sort(paths);
+        return paths;
+    }
+
+    /** Removes a file, or a directory with all its entries, as far as the user may. */
+    public void removeTree(String path) {
+        if (FileStatus.of(this, path).filter(status -> status.type() == S_IFDIR).isPresent()) {
+            call(Nr.CHMOD, path, 0700);
+            list(path).forEach(this::removeTree);
+            call(Nr.RMDIR, path);
+        } else {
+            call(Nr.UNLINK, path);
+        }
+    }
+
+    @Override
+    public void close() {
+        agent.close();
+    }
+}

@@ -1,0 +1,48 @@
+package org.fulcrum.runtime.linux.inventory;
+
+import java.util.Map;
+import java.util.ArrayList;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.api.PlainText;
+import java.util.SequencedSet;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.LinkedHashMap;
+import org.fulcrum.runtime.api.Reason;
+import java.util.LinkedHashSet;
+import org.fulcrum.runtime.platform.job.Obstacle;
+
+/** Collects the blockers and warnings about a job. Each cause appears once, with the first process that has it. */
+public final class JobFindings {
+    private final Map<Reason, SequencedSet<Integer>> processesByCause = new LinkedHashMap<>();
+
+    /** Adds a blocker. With the pid 0, it concerns the whole job. */
+    public void block(Obstacle kind, int pid, String text) {
+        add(kind.blocker(text), pid);
+    }
+
+    /** Adds a warning. With the pid 0, it concerns the whole job. */
+    public void warn(Obstacle kind, int pid, String text) {
+        add(Reason.warning(kind.code(), text), pid);
+    }
+
+    private void add(Reason cause, int pid) {
+        processesByCause.computeIfAbsent(cause, _ -> new LinkedHashSet<>()).add(pid);
+    }
+
+    /** Returns the findings. */
+    public List<Reason> reasons() {
+        List<Reason> reasons = new ArrayList<>();
+        processesByCause.forEach((cause, pids) -> {
+            String others = pids.size() > 1 ? " and " + (pids.size() - 1) + " more" : "";
+            String text = (pids.getFirst() == 0 ? "" : name(pids.getFirst()) + others + ": ") + cause.text();
+            String decoded = new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+            reasons.add(new Reason(cause.severity(), cause.code(), PlainText.of(decoded)));
+        });
+        return reasons;
+    }
+
+    private static String name(int pid) {
+        return "process " + pid + ProcFs.text(pid, "comm").map(name -> " (" + name.strip() + ")").orElse("");
+    }
+}

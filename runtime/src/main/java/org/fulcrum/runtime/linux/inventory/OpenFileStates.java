@@ -1,0 +1,194 @@
+package org.fulcrum.runtime.linux.inventory;
+
+import java.util.Map;
+import java.util.Set;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFSOCK;
+import org.fulcrum.runtime.abi.Nr;
+import java.util.List;
+import org.fulcrum.runtime.platform.job.OpenFile;
+import org.fulcrum.runtime.platform.job.MemberFiles;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
+import static org.fulcrum.runtime.abi.FileControl.KCMP_EPOLL_TFD;
+import org.fulcrum.runtime.platform.job.FileLock;
+import java.util.HashMap;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+import static org.fulcrum.runtime.abi.OpenFlags.O_ASYNC;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
+import org.fulcrum.runtime.platform.job.Obstacle;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+
+import org.fulcrum.runtime.linux.inventory.Description.Holder;
+import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
+
+/** Reads what is behind the open file descriptions of a job. */
+final class OpenFileStates {
+    private static final int ITIMERSPEC_BYTES = 32;
+    private static final Set<String> PLAIN_DEVICES = Set.of("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom");
+
+    private final JobScope scope;
+    private final Outsiders outsiders;
+    private final UsedFiles files;
+    private final JobFindings findings;
+    private final PipeStates pipes;
+    private final SocketStates sockets;
+    private final Map<Integer, List<MemberFiles.Watch>> watchesByPid = new HashMap<>();
+    private final Map<Integer, List<FileLock>> locksByPid = new HashMap<>();
+
+    OpenFileStates(JobScope scope, List<Description> all, Outsiders outsiders, UsedFiles files, JobFindings findings) {
+        this.scope = scope;
+        this.outsiders = outsiders;
+        this.files = files;
+        this.findings = findings;
+        pipes = new PipeStates(all, outsiders);
+        sockets = new SocketStates(all, outsiders, scope.scratchDirectories(), findings);
+    }
+
+    List<MemberFiles.Watch> watchesOf(int pid) {
+        return watchesByPid.computeIfAbsent(pid, _ -> new ArrayList<>());
+    }
+
+    List<FileLock> locksOf(int pid) {
+        return locksByPid.computeIfAbsent(pid, _ -> new ArrayList<>());
+    }
+
+    /** Returns the state of a description, or adds a finding. */
+    OpenFile read(Description file) {
+        try {
+            return new OpenFile(file.flags(), content(file));
+        } catch (Unmovable e) {
+            report(file, e);
+            return new OpenFile(file.flags(), new OpenFile.Freed());
+        }
+    }
+
+    private void report(Description file, Unmovable cause) {
+        int pid = file.first().pid();
+        String text = "descriptor " + file.first().number() + " (" + file.link() + ") " + cause.getMessage();
+        // A shell keeps copies of its streams under higher numbers.
+        boolean mayBeStream = file.isStandardStream() || PipeStates.isTerminal(file) || file.status().type() == S_IFIFO && !file.reads();
+        if (cause.kind() != Obstacle.OUTSIDER || !mayBeStream) {
+            findings.block(cause.kind(), pid, text + (cause.kind() == Obstacle.BUSY ? "; try again" : "; wait until the job has closed it"));
+        } else if (!file.writes() && !PipeStates.isTerminal(file) && FileCalls.number(file.fd(), FIONREAD) > 0) {
+            findings.block(Obstacle.STREAM, pid, text + ", and has unread input; give the job a file of its own as input");
+        } else if (scope.nohup()) {
+            findings.warn(Obstacle.STREAM, pid, text + "; input ends, and output continues in " + scope.outputName());
+        } else {
+            findings.block(Obstacle.STREAM, pid, text + "; free the job from it with --nohup");
+        }
+    }
+
+    private OpenFile.Content content(Description file) throws Unmovable {
+        if ((file.flags() & O_ASYNC) != 0) {
+            throw new Unmovable(Obstacle.DESCRIPTOR, "sends signals (O_ASYNC)");
+        }
+        if (file.link().startsWith("anon_inode:")) {
+            return eventFile(file);
+        }
+        return switch (file.status().type()) {
+            case S_IFREG, S_IFDIR -> regular(file);
+            case S_IFIFO -> pipe(file);
+            case S_IFSOCK -> sockets.read(file);
+            default -> device(file);
+        };
+    }
+
+    private OpenFile.Content pipe(Description file) throws Unmovable {
+        OpenFile.PipeEnd end = pipes.pipe(file);
+        if (!end.path().isEmpty() && !scope.isScratch(end.path())) {
+            throw new Unmovable(Obstacle.DESCRIPTOR, "is a named pipe outside the scratch directories");
+        }
+        if (!end.path().isEmpty()) {
+            files.of(file.first().pid(), file.fd()).note(Use.OPEN, true);
+        }
+        return end;
+    }
+
+    private OpenFile.Content device(Description file) throws Unmovable {
+        if (PipeStates.isTerminal(file)) {
+            return pipes.terminal(file);
+        }
+        if (!PLAIN_DEVICES.contains(file.link())) {
+            throw new Unmovable(Obstacle.DESCRIPTOR, "is a device");
+        }
+        return new OpenFile.Regular(files.of(file.first().pid(), file.fd()).index(), 0);
+    }
+
+    private OpenFile.Content regular(Description file) throws Unmovable {
+        boolean isLocked = readLocks(file);
+        boolean appends = (file.flags() & O_APPEND) != 0;
+        boolean hasOtherWriter = outsiders.writes(file.fd());
+        boolean conflicts = appends
+                ? hasOtherWriter && FileCalls.isOnNfs(file.fd()) // NFS loses bytes that two nodes append
+                : file.status().type() == S_IFREG && outsiders.shares(file);
+        if (conflicts) {
+            throw Unmovable.shared();
+        }
+        UsedFile used = files.of(file.first().pid(), file.fd());
+        used.note(Use.OPEN, true);
+        used.note(Use.WRITTEN, file.writes() || isLocked);
+        used.note(Use.STREAM, file.isStandardStream() && !file.reads() && !isLocked);
+        boolean outsidersMatter = isLocked || used.isDeleted() && file.writes();
+        used.note(Use.OUTSIDER, hasOtherWriter || outsidersMatter && !outsiders.holding(file.fd()).isEmpty());
+        return new OpenFile.Regular(used.index(), file.first().info("pos", 10));
+    }
+
+    /** Reads lines such as {@code lock: 1: POSIX ADVISORY WRITE 712 08:01:5391 0 EOF}. Returns whether there are any. */
+    private boolean readLocks(Description file) throws Unmovable {
+        boolean any = false;
+        for (Holder holder : file.holders()) {
+            for (List<String> words : holder.info("lock")) {
+                if (!words.get(2).equals("ADVISORY")) {
+                    throw new Unmovable(Obstacle.DESCRIPTOR, "has a lease");
+                }
+                if (outsiders.shares(file) || outsiders.waitsForLock(words.get(5))) {
+                    throw new Unmovable(Obstacle.DESCRIPTOR, "has a lock that a process outside the job shares or waits for");
+                }
+                long start = Long.parseLong(words.get(6));
+                long length = words.get(7).equals("EOF") ? 0 : Long.parseLong(words.get(7)) - start + 1;
+                locksOf(holder.pid()).add(new FileLock(FileLock.Kind.valueOf(words.get(1)), holder.number(), words.get(3).equals("WRITE"), start, length));
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    private OpenFile.Content eventFile(Description file) throws Unmovable {
+        if (outsiders.shares(file)) {
+            throw Unmovable.shared();
+        }
+        Holder holder = file.first();
+        return switch (file.link()) {
+            case "anon_inode:[eventfd]" -> new OpenFile.EventCounter(holder.info("eventfd-count", 16), holder.info("eventfd-semaphore", 10) != 0);
+            case "anon_inode:[signalfd]" -> new OpenFile.SignalReader(holder.info("sigmask", 16));
+            case "anon_inode:[timerfd]" -> {
+                ByteBuffer times = struct(ITIMERSPEC_BYTES);
+                RUNTIME.require("reading a timerfd", Nr.TIMERFD_GETTIME, file.fd(), times);
+                yield new OpenFile.TimerReader((int) holder.info("clockid", 10), head(times, ITIMERSPEC_BYTES), holder.info("ticks", 10));
+            }
+            case "anon_inode:[eventpoll]" -> eventPoll(file);
+            default -> throw new Unmovable(Obstacle.DESCRIPTOR, "cannot be created on another node");
+        };
+    }
+
+    /** An entry must be added by a process that has the watched file under the entry's number. */
+    private OpenFile.Content eventPoll(Description file) throws Unmovable {
+        Map<Integer, Integer> entriesByNumber = new HashMap<>();
+        for (List<String> words : file.first().info("tfd")) {
+            int watched = Integer.parseInt(words.getFirst());
+            int earlier = entriesByNumber.merge(watched, 1, Integer::sum) - 1;
+            Holder owner = file.holders().stream()
+                    .filter(h -> RUNTIME.call(Nr.KCMP, h.pid(), h.pid(), KCMP_EPOLL_TFD, watched, ints(h.number(), watched, earlier)) == 0)
+                    .findFirst().orElseThrow(() -> new Unmovable(Obstacle.BUSY, "watches a descriptor that is closed"));
+            watchesOf(owner.pid()).add(new MemberFiles.Watch(owner.number(), watched, Integer.parseUnsignedInt(words.get(2), 16), Long.parseUnsignedLong(words.get(4), 16)));
+        }
+        return new OpenFile.EventPoll();
+    }
+}

@@ -1,0 +1,121 @@
+package org.fulcrum.runtime.linux.inventory;
+
+import static org.fulcrum.runtime.abi.PollEvents.POLLERR;
+import java.util.stream.Collectors;
+import java.util.Map;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import static org.fulcrum.runtime.abi.FileControl.TCGETS;
+import static org.fulcrum.runtime.abi.FileControl.TIOCGPTN;
+import java.util.Optional;
+import java.util.Set;
+import static org.fulcrum.runtime.abi.PollEvents.POLLHUP;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
+import org.fulcrum.runtime.abi.Nr;
+import static org.fulcrum.runtime.abi.FileControl.SPLICE_F_NONBLOCK;
+import java.util.List;
+import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+import static org.fulcrum.runtime.abi.FileControl.TIOCGSID;
+import org.fulcrum.runtime.platform.job.OpenFile;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
+import static org.fulcrum.runtime.abi.FileControl.F_GETPIPE_SZ;
+import java.nio.ByteBuffer;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import static org.fulcrum.runtime.abi.FileControl.TIOCGWINSZ;
+import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
+import org.fulcrum.runtime.platform.job.Obstacle;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+
+/** Reads the pipes and pseudoterminals of a job, without taking bytes from them. */
+final class PipeStates {
+    private static final int TERMIOS_BYTES = 36;
+    private static final int WINSIZE_BYTES = 8;
+    private static final int SLAVE_MAJOR = 136;
+    private static final int MASTER_MAJOR = 5;
+    private static final int MASTER_MINOR = 2;
+
+    private final Map<String, List<Description>> endsByPipe;
+    private final Set<Integer> masters;
+    private final Outsiders outsiders;
+
+    PipeStates(List<Description> all, Outsiders outsiders) {
+        this.outsiders = outsiders;
+        endsByPipe = all.stream().collect(Collectors.groupingBy(end -> end.status().key()));
+        masters = all.stream().filter(PipeStates::isMaster).map(PipeStates::terminalNumber).collect(Collectors.toSet());
+    }
+
+    OpenFile.PipeEnd pipe(Description end) throws Unmovable {
+        List<Description> ends = endsByPipe.getOrDefault(end.status().key(), List.of());
+        Optional<Description> reader = ends.stream().filter(Description::reads).findFirst();
+        boolean hasBothEnds = reader.isPresent() && ends.stream().anyMatch(Description::writes);
+        // poll(2) also finds an end whose process this node cannot see.
+        boolean otherEndIsOpen = (FileCalls.events(end.fd()) & (POLLHUP | POLLERR)) == 0;
+        if (!hasBothEnds && otherEndIsOpen || !outsiders.holding(end.fd()).isEmpty()) {
+            throw Unmovable.shared();
+        }
+        if ((end.flags() & O_DIRECT) != 0) {
+            throw new Unmovable(Obstacle.DESCRIPTOR, "is a pipe for packets");
+        }
+        int capacity = (int) Kernel.call(Nr.FCNTL, end.fd(), F_GETPIPE_SZ);
+        boolean hasName = end.link().startsWith("/") && end.status().links() > 0;
+        byte[] queued = reader.equals(Optional.of(end)) ? queued(end.fd(), capacity) : new byte[0];
+        return new OpenFile.PipeEnd(end.status().key(), hasName ? end.link() : "", capacity, queued);
+    }
+
+    private static byte[] queued(int pipe, int capacity) throws Unmovable {
+        int bytes = FileCalls.number(pipe, FIONREAD);
+        if (bytes == 0) {
+            return new byte[0];
+        }
+        try (DescriptorPool pool = new DescriptorPool()) {
+            ByteBuffer ends = ints(0, 0);
+            RUNTIME.require("creating a pipe", Nr.PIPE2, ends, O_NONBLOCK_CLOEXEC);
+            int reading = pool.add(ends.getInt(0));
+            int writing = pool.add(ends.getInt(Integer.BYTES));
+            RUNTIME.require("enlarging a pipe", Nr.FCNTL, writing, F_SETPIPE_SZ, capacity);
+            Kernel.call(Nr.TEE, pipe, writing, bytes, SPLICE_F_NONBLOCK);
+            ByteBuffer copy = struct(bytes);
+            if (RUNTIME.call(Nr.READ, reading, copy, bytes) != bytes) {
+                throw new Unmovable(Obstacle.BUSY, "is being read");
+            }
+            return head(copy, bytes);
+        }
+    }
+
+    /** Returns whether a device is a terminal, also after its hangup. */
+    static boolean isTerminal(Description device) {
+        return isMaster(device) || device.status().major() == SLAVE_MAJOR || device.link().matches("/dev/(tty.*|console)");
+    }
+
+    private static boolean isMaster(Description end) {
+        return end.status().major() == MASTER_MAJOR && end.status().minor() == MASTER_MINOR;
+    }
+
+    private static int terminalNumber(Description end) {
+        return isMaster(end) ? FileCalls.number(end.fd(), TIOCGPTN) : end.status().minor();
+    }
+
+    OpenFile.TerminalEnd terminal(Description end) throws Unmovable {
+        int number = terminalNumber(end);
+        boolean hasMaster = isMaster(end) || end.status().major() == SLAVE_MAJOR && masters.contains(number);
+        if (!hasMaster || outsiders.shares(end) || !outsiders.named("/dev/pts/" + number).isEmpty()) {
+            throw Unmovable.shared();
+        }
+        if (isMaster(end) && FileCalls.number(end.fd(), TIOCGSID) != 0) {
+            throw new Unmovable(Obstacle.DESCRIPTOR, "is a terminal that controls a session, as in tmux or script");
+        }
+        // poll(2) waits for bytes that the kernel has not passed on yet.
+        if ((FileCalls.events(end.fd()) & POLLIN) != 0 && FileCalls.number(end.fd(), FIONREAD) > 0) {
+            throw new Unmovable(Obstacle.BUSY, "has unread bytes");
+        }
+        ByteBuffer modes = struct(TERMIOS_BYTES);
+        ByteBuffer size = struct(WINSIZE_BYTES);
+        RUNTIME.require("reading the modes of a terminal", Nr.IOCTL, end.fd(), TCGETS, modes);
+        RUNTIME.require("reading the size of a terminal", Nr.IOCTL, end.fd(), TIOCGWINSZ, size);
+        return new OpenFile.TerminalEnd(number, isMaster(end), head(modes, TERMIOS_BYTES), head(size, WINSIZE_BYTES));
+    }
+}

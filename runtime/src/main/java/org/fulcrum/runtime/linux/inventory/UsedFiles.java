@@ -1,0 +1,90 @@
+package org.fulcrum.runtime.linux.inventory;
+
+import org.fulcrum.runtime.platform.Vma;
+import java.io.IOException;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import java.util.Map;
+import java.util.Optional;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.abi.Nr;
+import java.util.List;
+import java.util.LinkedHashMap;
+import org.fulcrum.runtime.platform.job.MemberFiles;
+import java.util.stream.Stream;
+import java.util.HashMap;
+import static org.fulcrum.runtime.abi.OpenFlags.O_PATH_CLOEXEC;
+import org.fulcrum.runtime.platform.job.Obstacle;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+
+import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
+
+/** Numbers the files of a job. All descriptors and mappings of one inode get one number. */
+final class UsedFiles {
+    private final DescriptorPool pool;
+    private final Outsiders outsiders;
+    private final JobFindings findings;
+    private final Map<String, UsedFile> byKey = new LinkedHashMap<>();
+    private final Map<String, UsedFile> byMapping = new HashMap<>();
+
+    UsedFiles(DescriptorPool pool, Outsiders outsiders, JobFindings findings) {
+        this.pool = pool;
+        this.outsiders = outsiders;
+        this.findings = findings;
+    }
+
+    List<UsedFile> all() {
+        return List.copyOf(byKey.values());
+    }
+
+    /** Returns the file behind a descriptor of the runtime, which must stay open. */
+    UsedFile of(int pid, int fd) {
+        FileStatus status = FileStatus.of(fd);
+        return byKey.computeIfAbsent(status.key(), _ -> new UsedFile(byKey.size(), pid, fd, status));
+    }
+
+    /** Returns the file behind a link in /proc/PID. */
+    UsedFile ofLink(int pid, String name) {
+        String link = "/proc/" + pid + "/" + name;
+        return of(pid, pool.add(RUNTIME.require("opening " + link, Nr.OPEN, link, O_PATH_CLOEXEC)));
+    }
+
+    /** Returns the files that a process has mapped. */
+    List<MemberFiles.Mapped> mappedBy(int pid) throws IOException {
+        Map<String, MemberFiles.Mapped> mapped = new LinkedHashMap<>();
+        for (Vma v : ProcFs.mappings(pid)) {
+            Optional<String> obstacle = obstacle(v);
+            obstacle.ifPresent(text -> findings.block(Obstacle.MAPPING, pid, text));
+            if (obstacle.isEmpty() && v.inode() != 0 && !v.path().equals("/dev/zero")) {
+                String key = v.device() + " " + v.inode();
+                String link = "map_files/" + Long.toHexString(v.start()) + "-" + Long.toHexString(v.end());
+                UsedFile file = byMapping.computeIfAbsent(key, _ -> ofLink(pid, link));
+                boolean writable = v.shared() && FileCalls.isOpenForWriting("/proc/" + pid + "/" + link);
+                file.note(Use.OPEN, v.shared());
+                file.note(Use.WRITTEN, writable);
+                if (writable && !v.javaCounters() && outsiders.sharesMemory(v)) {
+                    findings.block(Obstacle.OUTSIDER, pid, "a process outside the job maps " + v.path() + " too; start both with one `fulcrum run`");
+                }
+                mapped.merge(key, new MemberFiles.Mapped(v.device(), v.inode(), file.index(), writable), (a, b) -> a.writable() ? a : b);
+                boolean isMemory = v.sharedMemory() || v.path().startsWith("/dev/shm/");
+                file.note(Use.OUTSIDER, v.shared() && !writable && isMemory && outsiders.sharesMemory(v));
+            }
+        }
+        return List.copyOf(mapped.values());
+    }
+
+    private static Optional<String> obstacle(Vma v) {
+        String path = v.path();
+        if (v.mailbox()) {
+            return Optional.of("a mailbox cannot get a new home; move the processes one by one");
+        }
+        if (path.contains("[io_uring]")) {
+            return Optional.of("io_uring cannot move; start Julia and Node.js with UV_USE_IO_URING=0");
+        }
+        boolean isDevice = path.startsWith("/dev/") && !path.startsWith("/dev/shm/") && !path.startsWith("/dev/zero");
+        boolean isOfKernel = Stream.of("/SYSV", "/anon_hugepage", "/[aio]", "/secretmem", "anon_inode:", "socket:").anyMatch(path::startsWith);
+        return isDevice || isOfKernel
+                ? Optional.of("the mapping of " + path + " cannot move; wait until the job has removed it") : Optional.empty();
+    }
+}

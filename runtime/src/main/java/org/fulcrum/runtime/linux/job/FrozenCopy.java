@@ -1,0 +1,167 @@
+package org.fulcrum.runtime.linux.job;
+
+import org.fulcrum.runtime.linux.trace.Tracer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.fulcrum.runtime.platform.ProcessImage;
+import java.io.IOException;
+import static org.fulcrum.runtime.abi.FileControl.F_WRLCK;
+import org.fulcrum.runtime.wire.ImageCodec;
+import static org.fulcrum.runtime.abi.FileControl.LOCK_NB;
+import static org.fulcrum.runtime.abi.FileControl.LOCK_SH;
+import org.fulcrum.runtime.linux.trace.Ptrace;
+import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import static org.fulcrum.runtime.abi.FileControl.F_RDLCK;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.abi.Nr;
+import java.util.List;
+import static org.fulcrum.runtime.abi.FileControl.LOCK_EX;
+import java.util.function.Consumer;
+import static org.fulcrum.runtime.abi.FileControl.F_OFD_SETLK;
+import static org.fulcrum.runtime.abi.FileControl.F_UNLCK;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.platform.job.FileLock;
+import java.nio.file.StandardCopyOption;
+import java.io.UncheckedIOException;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import static org.fulcrum.runtime.abi.FileControl.LOCK_UN;
+import java.nio.file.NoSuchFileException;
+import static org.fulcrum.runtime.abi.FileControl.F_SETLK;
+import org.fulcrum.runtime.linux.agent.SystemCalls;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+
+/**
+ * The processes of a job that wait in their waiting loops, untraced. A directory has one file per process, with the
+ * registers to resume with. A runtime can repeat each operation after an earlier runtime has died in it.
+ */
+public record FrozenCopy(Path directory) {
+    /** The locks of one process. */
+    public record Locks(ProcessId process, List<FileLock> held) {}
+
+    /** Returns the record of one process. */
+    public HomeProcess.CrashRecord recordOf(ProcessId process) {
+        return new HomeProcess.CrashRecord() {
+            @Override
+            public void saveUndo(ProcessImage undo) {
+                try {
+                    Path next = Files.write(directory.resolve("new." + process.pid()), ImageCodec.journalImage(undo));
+                    Files.move(next, file(process), StandardCopyOption.ATOMIC_MOVE);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+
+            @Override
+            public void clearUndo() {
+                try {
+                    Files.deleteIfExists(file(process));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        };
+    }
+
+    private Path file(ProcessId process) {
+        return directory.resolve(process.pid() + "-" + process.startTicks());
+    }
+
+    /** Returns whether the directory exists. It disappears with the machine, and when the move has ended. */
+    public boolean exists() {
+        return Files.exists(directory);
+    }
+
+    /** Returns the processes that have not resumed, including those that were killed. */
+    public List<ProcessId> processes() throws IOException {
+        return files().stream().map(file -> String.valueOf(file.getFileName()).split("-", -1)).filter(words -> words.length == 2)
+                .map(words -> new ProcessId(Integer.parseInt(words[0]), Long.parseLong(words[1]))).toList();
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        } catch (NoSuchFileException ended) {
+            return List.of();
+        }
+    }
+
+    /** Returns whether the copy exists, and none of its processes has ended. */
+    public boolean isWhole() throws IOException {
+        return exists() && processes().stream().allMatch(ProcessId::isAlive);
+    }
+
+    private ProcessImage threadsOf(ProcessId process) throws IOException {
+        return ImageCodec.journalImage(new FrameReader(Files.readAllBytes(file(process))));
+    }
+
+    /** Resumes all processes. The first ones may already kill later ones. */
+    public void resume() throws IOException {
+        for (ProcessId process : processes()) {
+            try {
+                if (process.isAlive()) {
+                    HomeProcess.restore(process.pid(), threadsOf(process), recordOf(process));
+                }
+            } catch (RuntimeException e) {
+                if (!process.awaitEnd(1_000)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Takes or releases locks. Throws {@link KernelException} if another process has one of them. */
+    public void setLocks(List<Locks> all, boolean takes) throws IOException {
+        for (Locks locks : all) {
+            attach(locks.process(), process -> {
+                try {
+                    locks.held().forEach(lock -> setLock(process, lock, takes));
+                } finally {
+                    process.leaveInWaitingLoop();
+                }
+            });
+        }
+    }
+
+    private static void setLock(TracedProcess process, FileLock lock, boolean takes) {
+        SystemCalls calls = SystemCalls.in(process, process.leader());
+        String action = "locking " + FileCalls.link(RUNTIME, "/proc/" + process.pid() + "/fd/" + lock.descriptor());
+        if (lock.kind() == FileLock.Kind.FLOCK) {
+            int type = lock.exclusive() ? LOCK_EX : LOCK_SH;
+            calls.require(action, Nr.FLOCK, lock.descriptor(), takes ? type | LOCK_NB : LOCK_UN);
+        } else {
+            int type = lock.exclusive() ? F_WRLCK : F_RDLCK;
+            calls.require(action, Nr.FCNTL, lock.descriptor(), lock.kind() == FileLock.Kind.POSIX ? F_SETLK : F_OFD_SETLK,
+                    FileCalls.lock(takes ? type : F_UNLCK, lock.start(), lock.length()));
+        }
+    }
+
+    /** Stops a waiting process for work that must detach again. Skips a process that has ended or begun to resume. */
+    public void attach(ProcessId id, Consumer<TracedProcess> work) throws IOException {
+        if (!id.isAlive() || !Files.exists(file(id))) {
+            return;
+        }
+        ProcessImage threads = threadsOf(id);
+        if (ProcFs.mappings(id.pid()).stream().noneMatch(v -> v.start() == threads.scratchBase())) {
+            return;
+        }
+        try (Tracer tracer = Tracer.atHome(id.pid())) {
+            TracedProcess process = new TracedProcess(tracer.ptrace(), id.pid(), threads.pid());
+            tracer.run(() -> {
+                process.seizeAll(Ptrace.OPTIONS_HOME);
+                process.adoptScratch(threads.scratchBase(), threads.scratchSlots());
+                work.accept(process);
+            });
+        }
+    }
+
+    /** Removes the directory. */
+    public void delete() throws IOException {
+        for (Path file : files()) {
+            Files.delete(file);
+        }
+        Files.deleteIfExists(directory);
+    }
+}

@@ -1,0 +1,92 @@
+package org.fulcrum.runtime.linux.job;
+
+import org.fulcrum.runtime.linux.pages.PageScan;
+import org.fulcrum.runtime.linux.state.ThreadTimers;
+import org.fulcrum.runtime.platform.ProcessImage;
+import java.io.IOException;
+import java.util.Map;
+import org.fulcrum.runtime.linux.memory.PageRound;
+import org.fulcrum.runtime.linux.state.UsageReader;
+import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.platform.PageRuns;
+import org.fulcrum.runtime.platform.MemoryPeaks;
+import java.util.List;
+import org.fulcrum.runtime.platform.job.MemberFiles;
+import java.util.ArrayList;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.platform.job.MemberSettings;
+import org.fulcrum.runtime.platform.ProcessUsage;
+import org.jspecify.annotations.Nullable;
+
+/** A process of a job at its old home, from its freeze until its pages are sent. */
+public final class FrozenMember {
+    private final int pid;
+    private final HomeProcess.CrashRecord record;
+    private final HomeProcess frozen;
+    private @Nullable ProcessImage captured;
+
+    /** Freezes a process. */
+    public FrozenMember(int pid, HomeProcess.CrashRecord record) {
+        this.pid = pid;
+        this.record = record;
+        frozen = HomeProcess.freeze(pid, record);
+    }
+
+    /** Returns the pid on this node. */
+    public int pid() {
+        return pid;
+    }
+
+    /** Captures the process. All processes of the job must be frozen, because they send signals to each other. */
+    public CapturedProcess capture(MemberFiles files) {
+        MemoryPeaks peaks = UsageReader.peaks(pid);
+        ProcessImage read = frozen.capture(record);
+        captured = read;
+        ProcessImage image = frozen.call(process -> read.withOpenMemory(List.of())
+                .withTimers(new ThreadTimers(process).readAll())
+                .withSignalsAndThreads(pending(process, 0), read.threads().stream().map(t -> t.withPending(pending(process, t.tid()))).toList()));
+        PageRuns pages = PageScan.changedPages(pid, files.withFileNumbers(image.mappings()), Map.of());
+        ProcessUsage usage = frozen.usage().withPeaks(peaks).plus(frozen.usedAway(image).orElse(ProcessUsage.NONE));
+        return new CapturedProcess(image, pages, List.of(), usage);
+    }
+
+    /** Returns the caught and the queued signals of a thread, or with the tid 0 those of the process. */
+    private static List<byte[]> pending(TracedProcess process, int tid) {
+        List<byte[]> signals = new ArrayList<>();
+        process.stash().stream().filter(signal -> signal.tid() == tid).forEach(signal -> signals.add(signal.info()));
+        signals.addAll(process.ptrace().pendingSignals(tid == 0 ? process.pid() : process.hostTid(tid), tid == 0));
+        return signals;
+    }
+
+    /** Must follow {@link #capture}. */
+    public MemberSettings settings() {
+        return frozen.call(MemberSettingsCalls::read);
+    }
+
+    public void send(StreamSocket socket, PageRuns pages) throws IOException {
+        frozen.send(socket, new PageRound(pages, true), _ -> {});
+    }
+
+    /** Ends the tracing. From now on, only {@link FrozenCopy} can resume the process. */
+    public void leaveWaiting() {
+        try (frozen) {
+            boolean unusedDone = frozen.call(process -> {
+                process.leaveInWaitingLoop();
+                return true;
+            });
+        }
+    }
+
+    /** Resumes the process. */
+    public void thaw() {
+        try (frozen) {
+            if (captured == null) {
+                frozen.detach(record);
+            } else {
+                frozen.thaw(captured, record);
+            }
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package org.fulcrum.runtime.linux.job;
+
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import java.nio.ByteOrder;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import java.util.Map;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import static org.fulcrum.runtime.abi.FileControl.TIOCGPTN;
+import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
+import static org.fulcrum.runtime.abi.PollEvents.POLLOUT;
+import java.util.HashSet;
+import java.util.Set;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEADDR;
+import org.fulcrum.runtime.abi.Nr;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import java.util.List;
+import org.fulcrum.runtime.platform.job.OpenFile;
+import java.util.Arrays;
+import static org.fulcrum.runtime.abi.FileControl.TIOCSWINSZ;
+import static org.fulcrum.runtime.abi.FileControl.TIOCSPTLCK;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.FileControl.TCSETS;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+import java.util.HashMap;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
+import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+
+/**
+ * Creates the pipes, terminals and sockets of a job, with their unread bytes. Ends that the job does not have are closed
+ * with the pool. The methods return descriptors of the runtime.
+ */
+final class NewChannels {
+    private static final int ADDRESS_BYTES = 28;
+    private static final int FILL_TIMEOUT_MILLIS = 500;
+
+    private final UserAgent agent;
+    private final DescriptorPool pool;
+    private final Map<String, Pair> pairs = new HashMap<>();
+    private final Map<Integer, Integer> masters = new HashMap<>();
+    private final Set<Integer> takenEnds = new HashSet<>();
+    private final List<Runnable> shutdowns = new ArrayList<>();
+
+    /** Bytes that are written to {@code far} can be read from {@code near}. */
+    private record Pair(int near, int far) {}
+
+    NewChannels(UserAgent agent, DescriptorPool pool) {
+        this.agent = agent;
+        this.pool = pool;
+    }
+
+    private int take(int fd) {
+        return pool.add(agent.take(fd));
+    }
+
+    int pipe(OpenFile.PipeEnd end, int flags) {
+        Pair pipe = pairs.computeIfAbsent(end.key(), _ -> createPipe(end));
+        fill(pipe.far(), end.queued());
+        int access = flags & O_ACCMODE;
+        int original = access == O_RDONLY ? pipe.near() : pipe.far();
+        return access != O_RDWR && takenEnds.add(original) ? original : pool.add(agent.reopen(original, access | O_NONBLOCK, "a pipe"));
+    }
+
+    private Pair createPipe(OpenFile.PipeEnd end) {
+        Pair pipe;
+        if (end.path().isEmpty()) {
+            ByteBuffer ends = ints(0, 0);
+            agent.require("creating a pipe", Nr.PIPE2, ends, O_NONBLOCK);
+            pipe = new Pair(take(ends.getInt(0)), take(ends.getInt(Integer.BYTES)));
+        } else {
+            pipe = new Pair(pool.add(agent.open(end.path(), O_NONBLOCK)), pool.add(agent.open(end.path(), O_WRONLY | O_NONBLOCK)));
+        }
+        RUNTIME.require("setting the size of a pipe", Nr.FCNTL, pipe.far(), F_SETPIPE_SZ, end.capacity());
+        return pipe;
+    }
+
+    private static void fill(int fd, byte[] bytes) {
+        for (int done = 0; done < bytes.length; ) {
+            RUNTIME.call(Nr.POLL, ints(fd, POLLOUT), 1, FILL_TIMEOUT_MILLIS);
+            byte[] rest = Arrays.copyOfRange(bytes, done, bytes.length);
+            done += RUNTIME.require("queueing " + bytes.length + " unread bytes", Nr.WRITE, fd, rest, rest.length);
+        }
+    }
+
+    int terminal(OpenFile.TerminalEnd end, int flags) {
+        int master = masters.computeIfAbsent(end.number(), _ -> {
+            int fd = pool.add(agent.open("/dev/ptmx", O_RDWR));
+            RUNTIME.require("unlocking a terminal", Nr.IOCTL, fd, TIOCSPTLCK, ints(0));
+            RUNTIME.require("setting the modes of a terminal", Nr.IOCTL, fd, TCSETS, end.modes());
+            RUNTIME.require("setting the size of a terminal", Nr.IOCTL, fd, TIOCSWINSZ, end.size());
+            return fd;
+        });
+        // A master reports the end of its input only if a slave was open.
+        int slave = pool.add(agent.open("/dev/pts/" + FileCalls.number(master, TIOCGPTN), flags & O_ACCMODE));
+        return end.isMaster() ? master : slave;
+    }
+
+    int connected(OpenFile.SocketEnd end) {
+        Pair other = pairs.get(end.peer());
+        Pair pair = other == null ? connect(end.kind()) : new Pair(other.far(), other.near());
+        pairs.put(end.key(), pair);
+        setOptions(pair.near(), end.kind());
+        if (end.queued().length > Descriptors.option(pair.far(), SO_SNDBUF) / 2) {
+            Descriptors.setOption(pair.far(), SOL_SOCKET, SO_SNDBUF, end.queued().length);
+        }
+        fill(pair.far(), end.queued());
+        if (end.shutdown() != 0) {
+            shutdowns.add(() -> Kernel.call(Nr.SHUTDOWN, pair.near(), end.shutdown() - 1L));
+        }
+        return pair.near();
+    }
+
+    /** A TCP connection gets new ports on 127.0.0.1, so it never finds its ports taken. */
+    private Pair connect(OpenFile.SocketKind kind) {
+        String action = "connecting two sockets";
+        if (kind.domain() == AF_UNIX) {
+            ByteBuffer ends = ints(0, 0);
+            agent.require(action, Nr.SOCKETPAIR, AF_UNIX, kind.type() | O_NONBLOCK, 0, ends);
+            return new Pair(take(ends.getInt(0)), take(ends.getInt(Integer.BYTES)));
+        }
+        ByteBuffer address = struct(ADDRESS_BYTES).putInt(0, AF_INET).put(4, new byte[] {127, 0, 0, 1});
+        int listener = agent.require(action, Nr.SOCKET, AF_INET, SOCK_STREAM);
+        int client = agent.require(action, Nr.SOCKET, AF_INET, SOCK_STREAM);
+        agent.require(action, Nr.BIND, listener, address, ADDRESS_BYTES);
+        agent.require(action, Nr.LISTEN, listener, 1);
+        agent.require(action, Nr.GETSOCKNAME, listener, address, ints(ADDRESS_BYTES));
+        agent.require(action, Nr.CONNECT, client, address, ADDRESS_BYTES);
+        agent.require(action, Nr.GETSOCKNAME, client, address, ints(ADDRESS_BYTES));
+        agent.require(action, Nr.FCNTL, client, F_SETFL, O_NONBLOCK);
+        ByteBuffer accepted = struct(ADDRESS_BYTES);
+        int server = agent.require(action, Nr.ACCEPT4, listener, accepted, ints(ADDRESS_BYTES), O_NONBLOCK);
+        agent.call(Nr.CLOSE, listener);
+        if (!accepted.equals(address)) {
+            throw new IllegalStateException("another process has connected to a port of the job");
+        }
+        return new Pair(take(client), take(server));
+    }
+
+    int unconnected(OpenFile.Unconnected socket) {
+        int fd = agent.require("creating a socket", Nr.SOCKET, socket.kind().domain(), socket.kind().type());
+        int copy = take(agent.require("dup", Nr.DUP, fd));
+        setOptions(copy, socket.kind());
+        byte[] address = socket.address();
+        if (address.length > 0) {
+            String name = socket.kind().domain() == AF_UNIX ? "a Unix socket" : "port " + (int) ByteBuffer.wrap(address).getChar(2);
+            // Without this option, the closed connections of an earlier stay would block the port for a minute.
+            Descriptors.setOption(copy, SOL_SOCKET, SO_REUSEADDR, 1);
+            agent.require("binding " + name, Nr.BIND, fd, address, address.length);
+        }
+        if (socket.backlog() >= 0) {
+            agent.require("listening on a socket", Nr.LISTEN, fd, socket.backlog());
+        }
+        agent.call(Nr.CLOSE, fd);
+        return copy;
+    }
+
+    private static void setOptions(int fd, OpenFile.SocketKind kind) {
+        for (OpenFile.SocketOption option : kind.options()) {
+            if (option.level() != SOL_SOCKET || option.name() != SO_SNDBUF) {
+                RUNTIME.call(Nr.SETSOCKOPT, fd, option.level(), option.name(), option.value(), option.value().length);
+            } else if (kind.domain() == AF_UNIX) { // TCP adapts the size itself; the kernel doubles a given size
+                Descriptors.setOption(fd, SOL_SOCKET, SO_SNDBUF, ByteBuffer.wrap(option.value()).order(ByteOrder.LITTLE_ENDIAN).getInt() / 2);
+            }
+        }
+    }
+
+    /** Must follow the last end, because a connection takes no bytes after its shutdown. */
+    void finish() {
+        shutdowns.forEach(Runnable::run);
+    }
+}

@@ -1,0 +1,182 @@
+package org.fulcrum.runtime.linux.job;
+
+import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIG_UNBLOCK;
+import java.io.IOException;
+import java.util.stream.Collectors;
+import java.util.Map;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
+import org.fulcrum.runtime.linux.sys.Clocks;
+import java.util.Set;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_REMOUNT;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import java.util.Comparator;
+import static org.fulcrum.runtime.abi.ProcessFlags.WNOWAIT;
+import static org.fulcrum.runtime.abi.ProcessFlags.WEXITED_ALL;
+import org.fulcrum.runtime.platform.job.JobImage;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.platform.job.JobUser;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_BIND;
+import java.util.List;
+import org.fulcrum.runtime.linux.inventory.ScratchListing;
+import java.util.TreeSet;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
+import org.fulcrum.runtime.linux.proc.Signals;
+import java.util.Objects;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NODEV;
+import org.fulcrum.runtime.platform.job.Kinship;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWTIME;
+import static org.fulcrum.runtime.abi.ProcessFlags.P_PID;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
+import java.util.HashMap;
+import org.fulcrum.runtime.platform.job.FamilyPlan;
+import org.fulcrum.runtime.linux.agent.Agent;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWPID;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
+
+/** Creates the keeper of a job, and an agent for each process. All of them end if this object is closed before {@link #keep}. */
+public final class NewFamily implements AutoCloseable {
+    private static final long SECOND_NANOS = 1_000_000_000;
+    private static final int SIGNAL_BITS = 0x7f;
+
+    private final Agent keeper;
+    private final JobImage image;
+    private final JobUser user;
+    private final List<FamilyPlan.Birth> births;
+    private final Map<Integer, Agent> agents = new HashMap<>();
+    private final TreeSet<Integer> usedPids = new TreeSet<>();
+
+    /** Makes an agent of root create the keeper, whose clocks continue from the given values. */
+    public NewFamily(Agent root, JobImage image, JobUser user, Clocks.Reading clocks) throws IOException {
+        this.image = image;
+        this.user = user;
+        births = FamilyPlan.of(image.family(), image.firstPid());
+        births.forEach(birth -> usedPids.add(birth.process().pid()));
+        image.members().forEach(member -> member.settings().threads().forEach(thread -> usedPids.add(thread.tid())));
+        Clocks.Reading offsets = Clocks.offsetsFor(clocks);
+        root.require("creating a time namespace", Nr.UNSHARE, CLONE_NEWTIME);
+        root.write("/proc/self/timens_offsets", offsetLine("monotonic", offsets.monotonic()) + offsetLine("boottime", offsets.boot()));
+        keeper = root.fork(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWIPC, 0, SIGCHLD);
+        agents.put(FamilyPlan.KEEPER, keeper);
+    }
+
+    private static String offsetLine(String clock, long nanos) {
+        return clock + " " + Math.floorDiv(nanos, SECOND_NANOS) + " " + Math.floorMod(nanos, SECOND_NANOS) + "\n";
+    }
+
+    /** Returns the directory of the node that a job sees as a scratch directory. Its parent belongs to the job too. */
+    public static String privateDirectory(String scratchDirectory, String moveId) {
+        return scratchDirectory + "/" + ScratchListing.PRIVATE_PREFIX + moveId + "/files";
+    }
+
+    /** Mounts the job's own /proc and scratch directories. Later mounts of the node also appear in the job. */
+    public void mount(String moveId) {
+        keeper.require("separating the job's mounts", Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
+        keeper.require("mounting /proc", Nr.MOUNT, "proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC);
+        for (String directory : image.scratchDirectories()) {
+            String files = privateDirectory(directory, moveId);
+            String action = "giving the job its own " + directory;
+            keeper.require(action, Nr.MKDIR, FileCalls.parent(files), 0700);
+            int outer = keeper.require(action, Nr.OPEN, FileCalls.parent(files), O_DIRECTORY | O_NOFOLLOW);
+            keeper.require(action, Nr.MKDIR, files, 0);
+            keeper.require(action, Nr.CHMOD, files, 01777);
+            keeper.require(action, Nr.MOUNT, files, directory, 0, MS_BIND);
+            keeper.require(action, Nr.MOUNT, 0, directory, 0, MS_REMOUNT | MS_BIND | MS_NOSUID | MS_NODEV | FileCalls.noExecFlag(keeper, directory));
+            keeper.require(action, Nr.FCHOWN, outer, user.uid(), user.gid()); // only now may the user change the path
+            keeper.call(Nr.CLOSE, outer);
+        }
+    }
+
+    /** Creates the processes in their sessions and groups, and lets the zombies end. */
+    public void createProcesses() {
+        for (FamilyPlan.Birth birth : births) {
+            Kinship process = birth.process();
+            Agent creator = agent(birth.creator());
+            agents.put(process.pid(), birth.isOrphan() ? createOrphan(creator, process.pid()) : creator.fork(0, process.pid(), process.exitSignal()));
+            if (process.session() == process.pid()) {
+                agent(process.pid()).require("setsid", Nr.SETSID);
+            }
+        }
+        List<Kinship> all = births.stream().map(FamilyPlan.Birth::process).toList();
+        Set<Integer> groups = all.stream().map(Kinship::group).collect(Collectors.toSet());
+        List<Kinship> followers = all.stream().filter(p -> p.session() != p.pid()).toList();
+        followers.stream().filter(p -> groups.contains(p.pid())).forEach(p -> joinGroup(p, p.pid()));
+        followers.stream().filter(p -> p.group() != 0)
+                .sorted(Comparator.comparing(p -> groups.contains(p.pid()))) // a founder leaves its group last
+                .forEach(p -> joinGroup(p, p.group()));
+        all.stream().filter(p -> !p.isAlive()).forEach(this::makeZombie);
+        // New processes get similar pids as at the old home. Otherwise, all moved jobs would count from 2.
+        keeper.write("/proc/sys/kernel/ns_last_pid", Integer.toString(usedPids.last()));
+    }
+
+    private void joinGroup(Kinship process, int group) {
+        agent(process.pid()).require("joining process group " + group, Nr.SETPGID, 0, group);
+    }
+
+    private Agent createOrphan(Agent sessionLeader, int pid) {
+        int parentPid = sparePid();
+        Agent orphan;
+        try (Agent parent = sessionLeader.fork(0, parentPid, SIGCHLD)) {
+            orphan = parent.fork(0, pid, SIGCHLD);
+        }
+        sessionLeader.require("waitid", Nr.WAITID, P_PID, parentPid, 0, WEXITED_ALL);
+        return orphan;
+    }
+
+    private void makeZombie(Kinship process) {
+        Agent zombie = agent(process.pid());
+        zombie.become(user);
+        int signal = process.zombieStatus() & SIGNAL_BITS;
+        if (signal == 0) {
+            zombie.endBy(Nr.EXIT, process.zombieStatus() >> Byte.SIZE);
+        } else {
+            zombie.call(Nr.RT_SIGACTION, signal, struct(ProcessImage.SIGACTION_BYTES), 0, Long.BYTES);
+            zombie.call(Nr.RT_SIGPROCMASK, SIG_UNBLOCK, longs(Signals.bit(signal)), 0, Long.BYTES);
+            zombie.endBy(Nr.KILL, process.pid(), signal);
+        }
+        agent(process.parent()).require("waitid", Nr.WAITID, P_PID, process.pid(), 0, WEXITED_ALL | WNOWAIT);
+    }
+
+    private int sparePid() {
+        int pid = FamilyPlan.KEEPER + 1;
+        while (!usedPids.add(pid)) {
+            pid++;
+        }
+        return pid;
+    }
+
+    /** Starts an agent of the user inside the job's namespaces. */
+    public UserAgent startUserAgent() {
+        return new UserAgent(keeper.fork(0, sparePid(), SIGCHLD), user, 0);
+    }
+
+    /** Returns the agent with a pid of the job. */
+    public Agent agent(int pid) {
+        return Objects.requireNonNull(agents.get(pid), "the image names an unknown process");
+    }
+
+    /** Lets the keeper and the parent of the first process outlive the runtime. One of them stores the job's status. */
+    public void keep(int statusFile) {
+        for (FamilyPlan.Birth birth : births) {
+            if (birth.process().pid() == image.firstPid() && birth.process().parent() != FamilyPlan.KEEPER) {
+                Agent parent = agent(birth.process().parent());
+                parent.become(user);
+                parent.keep(image.firstPid(), statusFile);
+            }
+        }
+        keeper.keep(image.firstPid(), statusFile);
+    }
+
+    @Override
+    public void close() {
+        agents.values().forEach(Agent::close);
+    }
+}

@@ -1,0 +1,226 @@
+package org.fulcrum.runtime.linux.job;
+
+import org.fulcrum.runtime.platform.job.JobFile;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import java.io.IOException;
+import java.util.Map;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import static org.fulcrum.runtime.abi.FileControl.TFD_IOC_SET_TICKS;
+import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
+import org.fulcrum.runtime.linux.files.BodyFiles;
+import org.fulcrum.runtime.linux.files.FileHashes;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import java.util.Comparator;
+import org.fulcrum.runtime.platform.job.JobImage;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.platform.FileIdentity;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_TMPFILE;
+import java.util.List;
+import org.fulcrum.runtime.platform.job.OpenFile;
+import org.fulcrum.runtime.platform.job.MemberFiles;
+import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
+import static org.fulcrum.runtime.abi.FileControl.F_ADD_SEALS;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import java.util.ArrayList;
+import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
+import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
+import java.util.stream.IntStream;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+import static org.fulcrum.runtime.abi.OpenFlags.MFD_ALLOW_SEALING;
+import java.util.HashMap;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
+import static org.fulcrum.runtime.abi.OpenFlags.O_TRUNC;
+import java.util.TreeMap;
+import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
+
+/**
+ * Creates and opens the files of a job at its new home, as the job's user. The methods return descriptors of the runtime.
+ * Must be closed before the job resumes, or its pipes would never end.
+ */
+public final class NewFiles implements AutoCloseable {
+    private static final int REOPEN_FLAGS = ~(O_CREAT | O_EXCL | O_TRUNC | O_TMPFILE);
+
+    private final UserAgent agent;
+    private final JobImage image;
+    private final FileHashes hashes;
+    private final DescriptorPool pool = new DescriptorPool();
+    private final NewChannels channels;
+    private final List<Integer> files = new ArrayList<>();
+    private final List<Integer> openFiles = new ArrayList<>();
+    private final Map<String, Integer> opened = new HashMap<>();
+    private final BodyFiles mappedFiles = new BodyFiles();
+
+    /** Takes over an agent inside the job's namespaces. */
+    public NewFiles(UserAgent agent, JobImage image, FileHashes hashes) {
+        this.agent = agent;
+        this.image = image;
+        this.hashes = hashes;
+        channels = new NewChannels(agent, pool);
+    }
+
+    /** Compares a file of another node with the local file of the same path, if the user may read that file. */
+    public static FileIdentity.Match compare(UserAgent agent, FileHashes hashes, FileIdentity other) {
+        try (DescriptorPool found = new DescriptorPool()) {
+            int fd = agent.call(Nr.ACCESS, other.path(), R_OK) == 0 ? found.add(agent.tryOpen(other.path(), O_PATH)) : -1;
+            return fd < 0 ? FileIdentity.Match.DIFFERENT : hashes.compare(other, "/proc/self/fd/" + fd);
+        }
+    }
+
+    /** Creates everything. The contents of scratch files come first, and then those of copies. */
+    public void create(ScratchWriter.Contents contents) throws IOException {
+        ScratchWriter scratch = new ScratchWriter(agent);
+        for (ScratchEntry entry : image.scratch()) {
+            scratch.create(entry, entry.path(), contents);
+        }
+        for (JobFile file : image.files()) {
+            files.add(pool.add(find(file, contents)));
+        }
+        // Listeners come first, so that no new connection takes one of their ports.
+        Map<Integer, Integer> byIndex = new TreeMap<>();
+        IntStream.range(0, image.openFiles().size()).boxed()
+                .sorted(Comparator.comparing(i -> image.openFiles().get(i).content() instanceof OpenFile.SocketEnd))
+                .forEach(i -> byIndex.put(i, open(image.openFiles().get(i))));
+        openFiles.addAll(byIndex.values());
+        channels.finish();
+        for (int i = 0; i < openFiles.size(); i++) {
+            Kernel.call(Nr.FCNTL, openFiles.get(i), F_SETFL, image.openFiles().get(i).flags());
+        }
+        image.members().stream().flatMap(member -> member.files().mapped().stream()).distinct().forEach(mapped -> {
+            mappedFiles.add(mapped.name(false), reopen(mapped.file(), O_RDONLY));
+            if (mapped.writable()) {
+                mappedFiles.add(mapped.name(true), reopen(mapped.file(), O_RDWR));
+            }
+        });
+        image.scratch().reversed().forEach(entry -> scratch.finish(entry, entry.path()));
+    }
+
+    /** Returns a descriptor with O_PATH. */
+    private int find(JobFile file, ScratchWriter.Contents contents) throws IOException {
+        return switch (file) {
+            case JobFile.Local local -> agent.open(local.path(), O_PATH);
+            case JobFile.Shared shared -> {
+                agent.refresh(FileCalls.parent(shared.path()));
+                agent.refresh(shared.path());
+                yield agent.open(shared.path(), O_PATH);
+            }
+            case JobFile.Equal equal -> {
+                int fd = agent.open(equal.identity().path(), O_PATH);
+                if (hashes.compare(equal.identity(), "/proc/self/fd/" + fd) != FileIdentity.Match.SAME) {
+                    Descriptors.close(fd);
+                    throw new IOException(equal.identity().path() + " has changed during the move");
+                }
+                yield fd;
+            }
+            case JobFile.Copy _ -> {
+                int fd = FileCalls.noExecFlag(agent, "/tmp") == 0 ? agent.tryOpen("/tmp", O_TMPFILE | O_RDWR) : -1;
+                yield fill(fd < 0 ? createMemory("copy") : fd, contents);
+            }
+            case JobFile.Memory memory -> fill(createMemory(memory.name()), contents);
+        };
+    }
+
+    private int createMemory(String name) {
+        return agent.take(agent.require("creating shared memory", Nr.MEMFD_CREATE, name, MFD_ALLOW_SEALING));
+    }
+
+    /** Closes the descriptor for writing, because no process can have such a file as its program. */
+    private int fill(int fd, ScratchWriter.Contents contents) throws IOException {
+        try {
+            if (!contents.writeNextTo(fd)) {
+                throw new IOException("the content of an open file is missing");
+            }
+            return agent.reopen(fd, O_PATH, "a copy");
+        } finally {
+            Descriptors.close(fd);
+        }
+    }
+
+    private int reopen(int file, int flags) {
+        return agent.reopen(files.get(file), flags & REOPEN_FLAGS, FileCalls.link(RUNTIME, "/proc/self/fd/" + files.get(file)));
+    }
+
+    private int open(OpenFile file) {
+        return switch (file.content()) {
+            case OpenFile.Regular regular -> {
+                int fd = pool.add(reopen(regular.file(), file.flags()));
+                if (regular.offset() != 0) {
+                    Kernel.check(Kernel.call(Nr.LSEEK, fd, regular.offset(), SEEK_SET), "setting the offset of a file");
+                }
+                yield fd;
+            }
+            case OpenFile.PipeEnd end -> channels.pipe(end, file.flags());
+            case OpenFile.TerminalEnd end -> channels.terminal(end, file.flags());
+            case OpenFile.SocketEnd end -> channels.connected(end);
+            case OpenFile.Unconnected socket -> channels.unconnected(socket);
+            case OpenFile.EventCounter counter -> {
+                int fd = createBy(Nr.EVENTFD2, 0, counter.isSemaphore() ? 1 : 0);
+                RUNTIME.require("setting an eventfd", Nr.WRITE, fd, longs(counter.count()), Long.BYTES);
+                yield fd;
+            }
+            case OpenFile.SignalReader reader -> createBy(Nr.SIGNALFD4, -1, longs(reader.mask()), Long.BYTES, 0);
+            case OpenFile.TimerReader timer -> {
+                int fd = createBy(Nr.TIMERFD_CREATE, timer.clock(), 0);
+                RUNTIME.require("setting a timerfd", Nr.TIMERFD_SETTIME, fd, 0, timer.times());
+                if (timer.ticks() != 0) {
+                    RUNTIME.require("setting a timerfd", Nr.IOCTL, fd, TFD_IOC_SET_TICKS, longs(timer.ticks()));
+                }
+                yield fd;
+            }
+            case OpenFile.EventPoll _ -> createBy(Nr.EPOLL_CREATE1, 0);
+            case OpenFile.Freed _ -> -1;
+        };
+    }
+
+    private int createBy(int nr, Object... arguments) {
+        return pool.add(agent.take(agent.require("creating a descriptor for events", nr, arguments)));
+    }
+
+    /** Returns the open file for a descriptor of the job. */
+    int openFile(MemberFiles.Descriptor descriptor) {
+        OpenFile file = image.openFiles().get(descriptor.openFile());
+        if (!(file.content() instanceof OpenFile.Freed)) {
+            return openFiles.get(descriptor.openFile());
+        }
+        boolean isInput = descriptor.number() == 0 || (file.flags() & O_ACCMODE) == O_RDONLY;
+        return opened.computeIfAbsent(isInput ? "/dev/null" : image.outputPath(), path -> pool.add(agent.take(
+                agent.require("opening " + path, Nr.OPEN, path, isInput ? O_RDWR : O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW, 0600))));
+    }
+
+    /** Returns a directory, with O_PATH. */
+    int directory(int file) {
+        return files.get(file);
+    }
+
+    int executable(int file) {
+        return opened.computeIfAbsent(Integer.toString(file), _ -> pool.add(reopen(file, O_RDONLY)));
+    }
+
+    BodyFiles mappedFiles() {
+        return mappedFiles;
+    }
+
+    /** Must follow the last process, because seals can forbid new mappings. */
+    public void seal() {
+        for (int i = 0; i < files.size(); i++) {
+            if (image.files().get(i) instanceof JobFile.Memory memory && memory.seals() > 0) {
+                Kernel.call(Nr.FCNTL, pool.add(agent.tryReopen(files.get(i), O_RDWR)), F_ADD_SEALS, memory.seals());
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        mappedFiles.close();
+        pool.close();
+        agent.close();
+    }
+}

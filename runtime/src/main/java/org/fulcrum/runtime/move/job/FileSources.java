@@ -1,0 +1,153 @@
+package org.fulcrum.runtime.move.job;
+
+import org.fulcrum.runtime.platform.job.JobFile;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.FileControl.F_GET_SEALS;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import java.io.IOException;
+import java.util.Map;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.inventory.JobInventory;
+import java.util.Optional;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
+import java.time.Duration;
+import org.fulcrum.runtime.linux.files.FileHashes;
+import org.fulcrum.runtime.linux.job.SharingProof;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.platform.FileIdentity;
+import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
+import java.util.List;
+import org.fulcrum.runtime.linux.inventory.ScratchListing;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
+import java.util.HashMap;
+import java.io.UncheckedIOException;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+import org.fulcrum.runtime.linux.inventory.UsedFile;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.platform.job.Obstacle;
+
+import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
+
+/** Decides how the new home gets each file of a job. Remembers the answers of that node, so that the pause needs few. */
+final class FileSources {
+    private static final Duration HASH_TIMEOUT = Duration.ofSeconds(10);
+    private static final long HASH_POLL_NANOS = 200_000_000;
+    private static final String MEMFD = "/memfd:";
+    private static final int MAX_NAME_CHARS = 249;
+
+    private final UserAgent agent;
+    private final FileHashes hashes;
+    private final Optional<JobLink> target;
+    private final SharingProof proof;
+    private final Map<FileIdentity, FileIdentity.Match> matches = new HashMap<>();
+
+    /** Without a target, all files outside the scratch directories count as shared. */
+    FileSources(UserAgent agent, FileHashes hashes, Optional<JobLink> target) {
+        this.agent = agent;
+        this.hashes = hashes;
+        this.target = target;
+        proof = new SharingProof(agent, this::targetFindsLock);
+    }
+
+    private boolean targetFindsLock(String path, long offset) {
+        try {
+            return target.orElseThrow().ask(new JobMessage.FindLock(path, offset), JobMessage.Found.class).seen();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    List<String> scratchDirectories() {
+        return JobContext.SCRATCH_DIRECTORIES.stream()
+                .filter(directory -> FileStatus.of(agent, directory).filter(status -> status.type() == S_IFDIR).isPresent())
+                .filter(directory -> target.isEmpty() ? !directory.equals("/var/tmp") : !proof.isSharedDirectory(directory)).toList();
+    }
+
+    /** Compares the files that the job only reads. With {@code waits}, both nodes get 10 s to compute hashes. */
+    void compare(JobInventory inventory, boolean waits) throws IOException {
+        long deadline = System.nanoTime() + HASH_TIMEOUT.toNanos();
+        while (target.isPresent()) {
+            List<FileIdentity> open = inventory.files().stream().filter(file -> !inventory.scope().isScratch(file.path()))
+                    .flatMap(file -> identity(file).stream()).filter(file -> !matches.containsKey(file)).toList();
+            List<FileIdentity.Match> answers = open.isEmpty() ? List.of() : target.get().ask(new JobMessage.Compare(open), JobMessage.Compared.class).matches();
+            for (int i = 0; i < open.size(); i++) {
+                if (answers.get(i) == FileIdentity.Match.UNDECIDED) {
+                    hashes.requestHash(open.get(i).path());
+                } else {
+                    matches.put(open.get(i), answers.get(i));
+                }
+            }
+            if (!waits || !answers.contains(FileIdentity.Match.UNDECIDED) || System.nanoTime() - deadline > 0) {
+                return;
+            }
+            LockSupport.parkNanos(HASH_POLL_NANOS);
+        }
+    }
+
+    private Optional<FileIdentity> identity(UsedFile file) {
+        return file.has(Use.WRITTEN) || file.isDeleted() || isOfKernel(file) ? Optional.empty() : hashes.identity(file.path(), file.status().inode());
+    }
+
+    private static boolean isOfKernel(UsedFile file) {
+        return file.status().type() == S_IFCHR || FileCalls.isIn(file.path(), "/proc") || FileCalls.isIn(file.path(), "/sys");
+    }
+
+    /** Returns the source of a file, or adds a finding to the inventory. */
+    JobFile sourceOf(UsedFile file, JobInventory inventory, ScratchListing scratch) {
+        String path = file.path();
+        Optional<String> scratchPath = scratch.pathOf(file);
+        boolean isDirectory = file.status().type() == S_IFDIR;
+        if (isOfKernel(file)) {
+            return new JobFile.Local(path);
+        }
+        boolean hasPath = !file.isDeleted() && !inventory.scope().isScratch(path);
+        Optional<FileIdentity> equal = identity(file).filter(own -> hasPath && matches.get(own) == FileIdentity.Match.SAME);
+        if (equal.isPresent() && !file.has(Use.OPEN)) {
+            return new JobFile.Equal(equal.get());
+        }
+        if (hasPath && (target.isEmpty() || proof.isShared(path, file.status()))) {
+            return new JobFile.Shared(path);
+        }
+        if (file.has(Use.OUTSIDER) && (file.has(Use.WRITTEN) || !hasPath || file.status().uid() != 0)) {
+            return refuse(file, inventory, Obstacle.OUTSIDER, "is a local file that a process outside the job uses too");
+        }
+        if (scratchPath.isPresent()) {
+            return new JobFile.Local(scratchPath.get());
+        }
+        if (isDirectory && hasPath && agent.call(Nr.ACCESS, path, W_OK) != 0) {
+            return new JobFile.Local(path); // a directory of the system
+        }
+        if (file.status().type() != S_IFREG || file.has(Use.WRITTEN) && !file.isDeleted()) {
+            return refuse(file, inventory, Obstacle.LOCAL_FILE, "exists only on this node");
+        }
+        return equal.<JobFile>map(JobFile.Equal::new).orElseGet(() -> copyOf(file));
+    }
+
+    private JobFile copyOf(UsedFile file) {
+        String path = file.path();
+        if (!path.startsWith(MEMFD) && !FileCalls.isIn(path, "/dev") && path.startsWith("/")) {
+            return new JobFile.Copy(path);
+        }
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int seals = (int) Kernel.call(Nr.FCNTL, pool.add(agent.tryReopen(file.fd(), O_RDONLY)), F_GET_SEALS);
+            String name = path.startsWith(MEMFD) ? path.substring(MEMFD.length()) : path;
+            return new JobFile.Memory(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)), seals);
+        }
+    }
+
+    private static JobFile refuse(UsedFile file, JobInventory inventory, Obstacle kind, String cause) {
+        String text = file.path() + " " + cause;
+        if (!file.has(Use.STREAM)) {
+            inventory.findings().block(kind, file.pid(), text + "; keep the job's files on shared storage, or in a directory of its own in /tmp");
+        } else if (inventory.scope().nohup()) {
+            inventory.findings().warn(Obstacle.STREAM, file.pid(), text + "; output continues in " + inventory.scope().outputName());
+            inventory.free(file);
+        } else {
+            inventory.findings().block(Obstacle.STREAM, file.pid(), text + "; free the job from it with --nohup");
+        }
+        return new JobFile.Local("/dev/null");
+    }
+}

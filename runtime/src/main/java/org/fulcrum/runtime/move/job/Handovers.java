@@ -1,0 +1,121 @@
+package org.fulcrum.runtime.move.job;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import java.util.Collection;
+import java.util.function.Supplier;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+
+/** The moves of jobs that have not ended on this node, at most one per job. Thread-safe. */
+final class Handovers {
+    private static final long RETRY_NANOS = 1_000_000_000;
+
+    private final JobContext context;
+    private final MoveRecords records;
+    private final Consumer<MoveRecord> onEnd;
+    private final Map<String, Handover> byMove = new ConcurrentHashMap<>();
+
+    Handovers(JobContext context, MoveRecords records, Consumer<MoveRecord> onEnd) {
+        this.context = context;
+        this.records = records;
+        this.onEnd = onEnd;
+    }
+
+    /** Continues the moves of earlier runtimes. */
+    void takeOver() throws IOException {
+        for (MoveRecord record : records.all()) {
+            Handover handover = new Handover(context, records, record, false, this::end);
+            if (record.state().isFinal() && !handover.copy().exists()) {
+                onEnd.accept(record);
+            } else {
+                handover.copy().processes().forEach(handover::claim);
+                byMove.put(record.moveId(), handover);
+                finish(handover);
+            }
+        }
+    }
+
+    /** Stores the first record of a move. The caller must call {@link #finish} in the end. */
+    Handover begin(MoveRecord record) throws IOException {
+        Handover handover = new Handover(context, records, record, true, this::end);
+        synchronized (this) {
+            if (ofJob(record.job().id()).isPresent() || records.get(record.moveId()).isPresent()) {
+                throw new IOException("another move of the job has not ended on " + context.self());
+            }
+            byMove.put(record.moveId(), handover);
+        }
+        try {
+            records.store(record);
+            MoveRecords.createPrivate(handover.copy().directory());
+            return handover;
+        } catch (IOException | RuntimeException e) {
+            end(record);
+            throw new IOException(context.self() + " cannot record the move: " + e.getMessage(), e);
+        }
+    }
+
+    private void end(MoveRecord record) {
+        try {
+            onEnd.accept(record);
+        } finally {
+            synchronized (this) {
+                byMove.remove(record.moveId());
+                notifyAll();
+            }
+        }
+    }
+
+    /** Ends a move, or else lets a thread ask the other node every second until the move has ended. */
+    void finish(Handover handover) {
+        if (handover.isAttended()) {
+            handover.leave();
+        }
+        if (!handover.continueAlone()) {
+            Thread.ofPlatform().daemon().name("handover " + handover.record().job().id()).start(() -> askUntilEnded(handover));
+        }
+    }
+
+    private void askUntilEnded(Handover handover) {
+        while (!handover.continueAlone()) {
+            try (JobLink link = context.connect(handover.record().peer())) {
+                handover.exchange(link);
+            } catch (IOException | RuntimeException e) {
+                handover.noteDoubt(handover.record().peer() + " does not answer");
+            }
+            LockSupport.parkNanos(RETRY_NANOS);
+        }
+    }
+
+    /** Acts on the report of another node, and returns the state of this node. */
+    JobHandover answer(JobMessage.Report report) {
+        Handover handover = byMove.get(report.moveId());
+        return handover != null ? handover.answer(report.state()) : records.get(report.moveId()).map(MoveRecord::state).orElse(JobHandover.UNKNOWN);
+    }
+
+    Collection<Handover> all() {
+        return byMove.values();
+    }
+
+    Optional<Handover> ofJob(String jobId) {
+        return all().stream().filter(handover -> handover.record().job().id().equals(jobId)).findFirst();
+    }
+
+    /** Does short work while no move of a job can begin. Returns empty if a move has not ended within the timeout. */
+    synchronized <T> Optional<T> betweenMoves(String jobId, Duration timeout, Supplier<T> work) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try {
+            while (ofJob(jobId).isPresent() && deadline - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return ofJob(jobId).isPresent() ? Optional.empty() : Optional.of(work.get());
+    }
+}

@@ -1,0 +1,183 @@
+package org.fulcrum.runtime.move.job;
+
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import java.io.IOException;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.wire.ImageCodec;
+import org.fulcrum.runtime.linux.job.NewFiles;
+import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.linux.job.NewMember;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.abi.VdsoImage;
+import org.fulcrum.runtime.linux.job.SharingProof;
+import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.linux.job.FrozenCopy;
+import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.platform.job.JobImage;
+import org.fulcrum.runtime.linux.job.NewFamily;
+import org.fulcrum.runtime.abi.Nr;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import java.util.List;
+import org.fulcrum.runtime.wire.StreamServer;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import java.util.Objects;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import java.util.ArrayList;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.guest.MemoryPromises;
+import java.util.concurrent.CompletableFuture;
+import org.fulcrum.runtime.platform.job.FamilyPlan;
+import org.fulcrum.runtime.linux.agent.Agent;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
+import org.fulcrum.runtime.api.Verdict;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import org.fulcrum.runtime.api.Reason;
+import org.jspecify.annotations.Nullable;
+import org.fulcrum.runtime.platform.job.Obstacle;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+
+/** Answers the questions about one job, and builds the job if its old home sends it. Runs on the connection's thread. */
+final class JobArrival implements AutoCloseable {
+    /** Timeout for the next message before the image, in milliseconds. Processes may have to come home meanwhile. */
+    private static final int PREPARATION_TIMEOUT_MILLIS = 600_000;
+
+    private final JobContext context;
+    private final Handovers handovers;
+    private final MoveRecords records;
+    private final JobLink link;
+    private final JobMessage.Offer offer;
+    private final CompletableFuture<FrameStream> pages = new CompletableFuture<>();
+    private final List<MemoryPromises.Promise> promises = new ArrayList<>();
+    private @Nullable Agent root;
+    private @Nullable UserAgent agent;
+    private @Nullable Handover handover;
+
+    JobArrival(JobContext context, Handovers handovers, MoveRecords records, JobLink link, JobMessage.Offer offer) {
+        this.context = context;
+        this.handovers = handovers;
+        this.records = records;
+        this.link = link;
+        this.offer = offer;
+    }
+
+    void serve() throws IOException {
+        link.stream().socket().timeout(PREPARATION_TIMEOUT_MILLIS);
+        link.stream().socket().peerTimeout(JobLink.STEP_TIMEOUT_MILLIS);
+        boolean continues = admit(offer);
+        while (continues) {
+            switch (link.receive(JobMessage.class)) {
+                case JobMessage.Offer again -> continues = admit(again);
+                case JobMessage.FindLock lock -> link.send(new JobMessage.Found(SharingProof.findsLock(agent(), lock.path(), lock.offset())));
+                case JobMessage.Compare compare -> link.send(new JobMessage.Compared(
+                        compare.files().stream().map(file -> NewFiles.compare(agent(), context.moves().hashes(), file)).toList()));
+                case JobMessage.Begin begin -> begin(begin);
+                case JobMessage.Build build -> {
+                    link.stream().socket().timeout(JobLink.STEP_TIMEOUT_MILLIS);
+                    receive(build, Objects.requireNonNull(handover, "the move has not begun"));
+                    continues = false;
+                }
+                default -> throw new IOException("received a message that does not belong to a move");
+            }
+        }
+    }
+
+    /** A later offer changes only the memory and the processor features. */
+    private boolean admit(JobMessage.Offer latest) throws IOException {
+        promises.forEach(MemoryPromises.Promise::close);
+        List<Reason> reasons = new ArrayList<>(context.admission().admitJob(latest.bytes(), latest.cpu(), promises::add));
+        context.rootBlocker().or(() -> context.home().refusal(offer.job()).map(Obstacle.REFUSED::blocker)).ifPresent(reasons::add);
+        if (offer.user().uid() != offer.job().uid()) {
+            reasons.add(Obstacle.REFUSED.blocker("the job and its processes have different users"));
+        }
+        link.send(new JobMessage.Answer(reasons));
+        return Verdict.of(reasons, 0, 0).possible();
+    }
+
+    private Agent root() {
+        if (root == null) {
+            root = Agent.start(context.programs());
+        }
+        return root;
+    }
+
+    private UserAgent agent() {
+        if (agent == null) {
+            agent = new UserAgent(root().fork(0, 0, SIGCHLD), offer.user(), 0);
+        }
+        return agent;
+    }
+
+    private void begin(JobMessage.Begin begin) throws IOException {
+        handover = handovers.begin(new MoveRecord(begin.moveId(), JobHandover.BUILDING, offer.from(), offer.job().atNewHome(0, 0, 0), offer.user(),
+                begin.terms(), MoveRecord.Copy.of(ProcessId.NONE, List.of())));
+        StreamServer server = context.moves().server();
+        link.send(new JobMessage.Begun(server.issueToken(Frames.PURPOSE_PAGES, server.holderAt(link.stream()), JobLink.STEP_TIMEOUT_MILLIS, pages::complete)));
+    }
+
+    private void receive(JobMessage.Build build, Handover begun) throws IOException {
+        JobImage image = build.image();
+        if (!JobContext.SCRATCH_DIRECTORIES.containsAll(image.scratchDirectories())) {
+            throw new IOException("this node has other scratch directories");
+        }
+        String moveId = begun.record().moveId();
+        try (NewFamily family = new NewFamily(root(), image, offer.user(), build.clocks()); DescriptorPool pool = new DescriptorPool()) {
+            ProcessId keeper = ProcessId.of(family.agent(FamilyPlan.KEEPER).localPid());
+            begun.claim(keeper);
+            family.mount(moveId);
+            family.createProcesses();
+            ProcessId first = ProcessId.of(family.agent(image.firstPid()).localPid());
+            List<FrozenCopy.Locks> locks = buildMembers(build, family, begun.copy());
+            NativeMemory path = NativeMemory.ofString(records.statusFile(moveId).toString());
+            int status = pool.add(RUNTIME.require("creating the job's status file", Nr.OPEN, path.get(0, (int) path.size()), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+            // The record comes first, so that no keeper outlives the runtime without one.
+            begun.succeed(offer.job().atNewHome(first.pid(), first.startTicks(), keeper.pid()), MoveRecord.Copy.of(keeper, locks));
+            family.keep(status);
+        }
+        context.reached(JobFaultPoint.JOB_PREPARED);
+        JobHandover oldHome = link.ask(new JobMessage.Done(), JobMessage.Report.class).state();
+        begun.leave();
+        link.send(new JobMessage.Report(moveId, begun.answer(oldHome)));
+    }
+
+    private List<FrozenCopy.Locks> buildMembers(JobMessage.Build build, NewFamily family, FrozenCopy copy) throws IOException {
+        List<FrozenCopy.Locks> locks = new ArrayList<>();
+        VdsoImage vdso = new VdsoImage(build.vdso());
+        try (NewFiles files = new NewFiles(family.startUserAgent(), build.image(), context.moves().hashes())) {
+            files.create(link::receiveFile);
+            context.reached(JobFaultPoint.JOB_FILES_CREATED);
+            link.send(new JobMessage.Done());
+            StreamSocket socket = pages.copy().orTimeout(JobLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join().socket();
+            for (JobImage.Member member : build.image().members()) {
+                CapturedProcess captured = ImageCodec.capturedProcess(new FrameReader(link.receive(JobMessage.MemberImage.class).captured()));
+                try (NewMember process = new NewMember(family.agent(member.pid()), member, offer.user(), files, captured, vdso)) {
+                    ProcessId id = ProcessId.of(process.localPid());
+                    process.receiveMemory(socket);
+                    copy.recordOf(id).saveUndo(process.complete(build.rawLeadNanos()));
+                    if (!member.files().locks().isEmpty()) {
+                        locks.add(new FrozenCopy.Locks(id, member.files().locks()));
+                    }
+                }
+            }
+            files.seal();
+        }
+        return locks;
+    }
+
+    @Override
+    public void close() {
+        promises.forEach(MemoryPromises.Promise::close);
+        CompletableFuture<?> unusedClosing = pages.thenAccept(FrameStream::close);
+        if (agent != null) {
+            agent.close();
+        }
+        if (root != null) {
+            root.close();
+        }
+        if (handover != null) {
+            handovers.finish(handover);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package org.fulcrum.runtime.move.job;
+
+import java.io.IOException;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.api.OperatorException;
+import java.util.Optional;
+import org.fulcrum.runtime.wire.Frames;
+import java.net.InetSocketAddress;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.rules.Admission;
+import java.util.function.IntFunction;
+import java.util.concurrent.CompletableFuture;
+import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.move.rules.EngineSettings;
+import org.fulcrum.runtime.platform.job.JobUser;
+import org.fulcrum.runtime.move.steps.MoveContext;
+import java.util.List;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.platform.DefaultPaths;
+import org.fulcrum.runtime.platform.job.Obstacle;
+
+/**
+ * The parts of a node that all moves of jobs use.
+ *
+ * @param bringHome starts the homecoming of a process
+ */
+record JobContext(EngineSettings settings, MoveContext moves, Admission admission, ManagedProcesses processes,
+        IntFunction<CompletableFuture<MoveResult>> bringHome, Agent.Programs programs, JobHome home) {
+    /** A job gets private versions of these directories, unless both nodes share them. */
+    static final List<String> SCRATCH_DIRECTORIES = List.of("/tmp", "/var/tmp", "/dev/shm");
+
+    String self() {
+        return settings.nodeName();
+    }
+
+    InetSocketAddress streamPort(String node) throws IOException {
+        return home.streamPort(node).orElseThrow(() -> new IOException(node + " is not present in this site"));
+    }
+
+    JobLink connect(String node) throws IOException {
+        InetSocketAddress port = streamPort(node);
+        return new JobLink(moves.server().client().open(port.getHostString(), port.getPort(), Identity.node(settings.site(), node), Frames.PURPOSE_JOB_MOVE));
+    }
+
+    /** Starts an agent that sees the files of this node, or with a keeper those of its job. */
+    UserAgent agentOf(JobUser user, int keeperPid) {
+        return new UserAgent(Agent.start(programs), user, keeperPid);
+    }
+
+    Optional<ManagedProcess> managed(int pid) {
+        try {
+            return Optional.of(processes.get(pid)).filter(ManagedProcess::exists);
+        } catch (OperatorException unmanaged) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns why this node can neither send nor receive jobs. */
+    Optional<Reason> rootBlocker() {
+        return DefaultPaths.uid() == 0 ? Optional.empty()
+                : Optional.of(Obstacle.REFUSED.blocker(self() + " runs without root, so it cannot move whole jobs"));
+    }
+
+    void reached(JobFaultPoint point) {
+        moves.faults().reached(point);
+    }
+}

@@ -1,0 +1,156 @@
+package org.fulcrum.runtime.move.job;
+
+import java.io.IOException;
+import org.slf4j.LoggerFactory;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.wire.Frames;
+import java.time.Duration;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import java.util.Set;
+import java.util.List;
+import java.util.HexFormat;
+import java.security.SecureRandom;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.api.OperatorException;
+import java.net.InetSocketAddress;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Verdict;
+import org.slf4j.Logger;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.platform.job.Obstacle;
+
+/** The move of a job, at its old home. */
+final class JobDeparture {
+    private static final Logger LOG = LoggerFactory.getLogger(JobDeparture.class);
+    private static final int MAX_FREEZES = 10;
+    private static final long RETRY_NANOS = 50_000_000;
+
+    /** Time for which the order waits if the new home has not confirmed the commit. */
+    private static final Duration DOUBT_TIMEOUT = Duration.ofSeconds(15);
+
+    private final JobContext context;
+    private final Handovers handovers;
+    private final Job job;
+    private final String node;
+    private final JobLink link;
+    private final JobExamination examination;
+    private long frozenNanos;
+    private long resumedNanos;
+    private long pageBytes;
+
+    JobDeparture(JobContext context, Handovers handovers, Job job, String node, JobLink link, JobExamination examination) {
+        this.context = context;
+        this.handovers = handovers;
+        this.job = job;
+        this.node = node;
+        this.link = link;
+        this.examination = examination;
+    }
+
+    MoveResult perform() throws IOException, OperatorException {
+        long startNanos = System.nanoTime();
+        Verdict verdict = examination.verdict(true);
+        if (!verdict.possible()) {
+            return new MoveResult.Refused(blockers(verdict.reasons()));
+        }
+        Handover handover = handovers.begin(firstRecord());
+        MoveResult failure = rolledBack(node + " has discarded its copy of the job");
+        try {
+            List<Reason> blockers = send(handover);
+            if (blockers.isEmpty()) {
+                commit(handover);
+            } else {
+                failure = new MoveResult.Refused(blockers);
+            }
+        } catch (MoveFailed e) {
+            failure = e.processEnded() ? new MoveResult.Ended() : new MoveResult.RolledBack(e.reason());
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.debug("the move of job {} has failed", job.id(), e);
+            failure = rolledBack("the move to " + node + " has failed: " + link.causeOf(e));
+        } finally {
+            link.stream().cut();
+            handovers.finish(handover);
+        }
+        if (handovers.betweenMoves(job.id(), DOUBT_TIMEOUT, () -> true).isEmpty() && !handover.hasEnded()) {
+            throw new OperatorException("in-doubt", "job " + job.id() + " stays frozen until its move to " + node + " has ended: "
+                    + handover.doubt().orElse(node + " does not answer") + "; if that machine never returns, use `fulcrum resolve`");
+        }
+        long endNanos = System.nanoTime();
+        return handover.record().state() == JobHandover.KEPT ? failure : new MoveResult.Moved(new MoveCost(
+                context.self(), node, pageBytes + link.contentBytes(), (endNanos - startNanos) / 1e6, ((resumedNanos == 0 ? endNanos : resumedNanos) - frozenNanos) / 1e6));
+    }
+
+    private static MoveResult rolledBack(String cause) {
+        return new MoveResult.RolledBack(Obstacle.TARGET.blocker(cause));
+    }
+
+    private static List<Reason> blockers(List<Reason> reasons) {
+        return reasons.stream().filter(reason -> reason.severity() == Reason.Severity.BLOCKER).toList();
+    }
+
+    private MoveRecord firstRecord() {
+        String moveId = job.id() + "-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
+        ProcessTerms terms = context.managed(job.firstPid()).map(process -> process.snapshot().terms()).orElse(ProcessTerms.DEFAULT);
+        ProcessId keeper = job.keeperPid() == 0 ? ProcessId.NONE : ProcessId.of(job.keeperPid());
+        return new MoveRecord(moveId, JobHandover.FROZEN, node, job, examination.agent().user(), terms, MoveRecord.Copy.of(keeper, List.of()));
+    }
+
+    /** Freezes and sends the job, and records the commit. Returns the blockers if the frozen job cannot move. */
+    private List<Reason> send(Handover handover) throws IOException, MoveFailed {
+        new JobFreeze(context, handover).gather();
+        String token = link.ask(new JobMessage.Begin(handover.record().moveId(), handover.record().terms()), JobMessage.Begun.class).pagesToken();
+        InetSocketAddress port = context.streamPort(node);
+        try (FrameStream pages = context.moves().server().client().open(port.getHostString(), port.getPort(), token, Frames.PURPOSE_PAGES)) {
+            for (int attempt = 1; ; attempt++) {
+                List<Reason> blockers = freezeAndSend(handover, pages.socket());
+                if (attempt == MAX_FREEZES || blockers.stream().noneMatch(JobExamination::isBusy)) {
+                    return blockers;
+                }
+                handover.copy().resume();
+                LockSupport.parkNanos(attempt * RETRY_NANOS);
+            }
+        }
+    }
+
+    private List<Reason> freezeAndSend(Handover handover, StreamSocket pages) throws IOException, MoveFailed {
+        frozenNanos = System.nanoTime();
+        try (JobFreeze freeze = new JobFreeze(context, handover)) {
+            Set<Integer> members = freeze.freeze();
+            if (!handover.record().firstProcess().isAlive()) {
+                throw new MoveFailed("ended", "the job has ended", true);
+            }
+            context.reached(JobFaultPoint.JOB_FROZEN);
+            try (JobExamination.Result found = examination.examine(members, false)) {
+                List<Reason> blockers = blockers(found.reasons());
+                if (!blockers.isEmpty()) {
+                    return blockers;
+                }
+                JobSender sender = new JobSender(link, examination.agent(), found, freeze.members());
+                pageBytes = sender.pageBytes();
+                blockers = blockers(examination.offer(members, pageBytes + found.fileBytes(true)));
+                if (blockers.isEmpty()) {
+                    sender.send(pages);
+                    context.reached(JobFaultPoint.JOB_SENT);
+                    JobMessage unusedPrepared = link.receive(JobMessage.Done.class);
+                    freeze.leaveWaiting();
+                    handover.succeed(job, new MoveRecord.Copy(handover.record().copy().keeper(), sender.locks(), sender.pendingSignals(), job.keeperPid() == 0 ? found.scratch() : List.of()));
+                }
+                return blockers;
+            }
+        }
+    }
+
+    private void commit(Handover handover) throws IOException {
+        context.reached(JobFaultPoint.JOB_HANDED_OVER);
+        handover.leave();
+        MoveRecord record = handover.record();
+        JobHandover peer = link.ask(new JobMessage.Report(record.moveId(), record.state()), JobMessage.Report.class).state();
+        resumedNanos = peer.runs() ? System.nanoTime() : 0;
+        JobHandover unusedState = handover.answer(peer);
+    }
+}

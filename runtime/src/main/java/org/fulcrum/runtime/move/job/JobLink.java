@@ -1,0 +1,155 @@
+package org.fulcrum.runtime.move.job;
+
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import java.io.IOException;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.wire.ImageCodec;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.postal.codec.FrameHeader;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.wire.RecordCodec;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.linux.pages.SharedPages;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import org.jspecify.annotations.Nullable;
+
+/** A connection that carries {@link JobMessage}s and the contents of files. Used by one thread. */
+final class JobLink implements AutoCloseable {
+    /** Timeout for an answer while a job is frozen, in milliseconds. */
+    static final int STEP_TIMEOUT_MILLIS = 30_000;
+
+    private static final int MESSAGE = 1;
+
+    /** Type of a frame with bytes of a file. Its sequence is their offset. */
+    private static final int CONTENT = 2;
+
+    private static final int CONTENT_BYTES = 256 << 10;
+
+    private final FrameStream stream;
+    private @Nullable NativeMemory content;
+    private long contentBytes;
+
+    /** Thrown when the other node has answered with {@link JobMessage.Failed}. */
+    static final class PeerFailed extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        PeerFailed(String cause) {
+            super(cause);
+        }
+    }
+
+    JobLink(FrameStream stream) {
+        this.stream = stream;
+        stream.limit(ImageCodec.MAX_BYTES);
+        stream.socket().timeout(STEP_TIMEOUT_MILLIS);
+    }
+
+    FrameStream stream() {
+        return stream;
+    }
+
+    void send(JobMessage message) throws IOException {
+        stream.send(MESSAGE, 0, RecordCodec.encode(JobMessage.class, message));
+    }
+
+    <T extends JobMessage> T receive(Class<T> expected) throws IOException {
+        stream.receive();
+        return received(expected);
+    }
+
+    private <T extends JobMessage> T received(Class<T> expected) throws IOException {
+        JobMessage message = RecordCodec.decode(JobMessage.class, stream.reader());
+        if (message instanceof JobMessage.Failed failed) {
+            throw new PeerFailed(failed.cause());
+        }
+        if (!expected.isInstance(message)) {
+            throw new IOException("received " + message.getClass().getSimpleName() + " instead of " + expected.getSimpleName());
+        }
+        return expected.cast(message);
+    }
+
+    <T extends JobMessage> T ask(JobMessage question, Class<T> answer) throws IOException {
+        send(question);
+        return receive(answer);
+    }
+
+    /** Returns the cause of a failure. If the other node has failed first, its cause explains a broken connection. */
+    String causeOf(Throwable failure) {
+        try {
+            if (failure instanceof IOException && !(failure instanceof PeerFailed)) {
+                stream.socket().timeout(1_000);
+                JobMessage unusedAnswer = receive(JobMessage.class);
+            }
+            return Failures.describe(failure);
+        } catch (IOException e) {
+            return Failures.describe(e instanceof PeerFailed ? e : failure);
+        }
+    }
+
+    /** Sends a file of the user. Another job of the user may have removed the file meanwhile. */
+    void sendFile(UserAgent agent, String path) throws IOException {
+        int fd = agent.tryOpen(path, O_NONBLOCK | O_NOFOLLOW);
+        if (fd == -Errno.ENOENT) {
+            send(new JobMessage.FileEnd(-1));
+        } else {
+            sendAndClose((int) Kernel.check(fd, "reading " + path + " as the job's user"));
+        }
+    }
+
+    /** Sends the content of an open file, without its holes. */
+    void sendAndClose(int fd) throws IOException {
+        try {
+            long size = FileStatus.of(fd).size();
+            for (PageRun run : SharedPages.contentRuns(fd, 0, size)) {
+                sendRange(fd, run);
+            }
+            send(new JobMessage.FileEnd(size));
+        } finally {
+            Descriptors.close(fd);
+        }
+    }
+
+    private void sendRange(int fd, PageRun run) throws IOException {
+        if (content == null) {
+            content = new NativeMemory(FrameHeader.BYTES + CONTENT_BYTES);
+        }
+        for (long offset = run.start(); offset < run.end(); ) {
+            long wanted = Math.min(CONTENT_BYTES, run.end() - offset);
+            long got = Kernel.check(Kernel.call(Nr.PREAD64, fd, content.at(FrameHeader.BYTES), wanted, offset), "reading a file of the job");
+            if (got == 0) {
+                return;
+            }
+            stream.send(CONTENT, offset, content, (int) got);
+            offset += got;
+            contentBytes += got;
+        }
+    }
+
+    /** Returns the number of bytes of files that were sent. */
+    long contentBytes() {
+        return contentBytes;
+    }
+
+    /** Writes the next content into an open file. Returns false if the sender's file no longer exists. */
+    boolean receiveFile(int fd) throws IOException {
+        String action = "writing a copy of a file of the job";
+        for (stream.receive(); stream.type() == CONTENT; stream.receive()) {
+            for (long done = 0; done < stream.length(); ) {
+                done += Kernel.check(Kernel.call(Nr.PWRITE64, fd, stream.payloadAddress() + done, stream.length() - done, stream.sequence() + done), action);
+            }
+        }
+        long size = received(JobMessage.FileEnd.class).size();
+        return size >= 0 && Kernel.check(Kernel.call(Nr.FTRUNCATE, fd, size), action) == 0;
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+    }
+}

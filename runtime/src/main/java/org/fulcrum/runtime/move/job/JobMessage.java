@@ -1,0 +1,72 @@
+package org.fulcrum.runtime.move.job;
+
+import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.platform.job.JobImage;
+import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.job.JobUser;
+import java.util.List;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.move.rules.Reservation;
+
+/** The messages on a connection for job moves (docs/job-moves.md). Their names and fields are part of the protocol. */
+public sealed interface JobMessage {
+    /** Asks whether the receiver accepts a job, and promises its memory. The answer is {@link Answer}. */
+    record Offer(String from, Job job, JobUser user, Reservation.Cpu cpu, long bytes) implements JobMessage {}
+
+    /** Findings of the new home. A blocker ends the move. */
+    record Answer(List<Reason> reasons) implements JobMessage {}
+
+    /** Asks whether the receiver sees a lock. The answer is {@link Found}. */
+    record FindLock(String path, long offset) implements JobMessage {}
+
+    /** The answer to {@link FindLock}. */
+    record Found(boolean seen) implements JobMessage {}
+
+    /** Asks whether the receiver has equal files. The answer is {@link Compared}. */
+    record Compare(List<FileIdentity> files) implements JobMessage {}
+
+    /** One result per file. */
+    record Compared(List<FileIdentity.Match> matches) implements JobMessage {}
+
+    /** Announces a move. The answer is {@link Begun}. */
+    record Begin(String moveId, ProcessTerms terms) implements JobMessage {}
+
+    /** Has the token of the connection for the pages. */
+    record Begun(String pagesToken) implements JobMessage {}
+
+    /** The frozen job. The contents of its files follow, and the answer to them is {@link Done}. */
+    record Build(JobImage image, Clocks.Reading clocks, long rawLeadNanos, byte[] vdso) implements JobMessage {}
+
+    /** The image of the next process, whose pages follow on their own connection. The answer to the last is {@link Done}. */
+    record MemberImage(byte[] captured) implements JobMessage {}
+
+    /** Ends the content of a file. The size is negative if the file no longer exists. */
+    record FileEnd(long size) implements JobMessage {}
+
+    /** The sender's stored state of a move. The answer is the receiver's state. */
+    record Report(String moveId, JobHandover state) implements JobMessage {}
+
+    /** A signal of a stub. The answer is {@link Done} or {@link Elsewhere}. */
+    record Signal(String jobId, int signal, boolean toGroup) implements JobMessage {}
+
+    /** Waits for the end of a job. The answer is {@link Ended} or {@link Elsewhere}. */
+    record AwaitEnd(String jobId) implements JobMessage {}
+
+    /** The job is not on the sender. The name of its next home is empty if the sender does not know it. */
+    record Elsewhere(String node) implements JobMessage {}
+
+    /** The job's status of wait(2), and the scratch directories that still exist, with their entries. {@link Fetch} and {@link Done} follow. */
+    record Ended(int waitStatus, List<String> directories, List<ScratchEntry> scratch) implements JobMessage {}
+
+    /** Asks for the content of a scratch file. */
+    record Fetch(String path) implements JobMessage {}
+
+    /** A step has succeeded. */
+    record Done() implements JobMessage {}
+
+    /** Replaces any answer. The sender then closes the connection. */
+    record Failed(String cause) implements JobMessage {}
+}

@@ -1,0 +1,55 @@
+package org.fulcrum.runtime.move.job;
+
+import java.io.IOException;
+import org.slf4j.LoggerFactory;
+import java.util.Optional;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.log.Failures;
+import org.slf4j.Logger;
+
+/** Serves the connections that other nodes of the site open for job moves. The first message selects the service. */
+record JobPort(JobContext context, Handovers handovers, MoveRecords records) {
+    private static final Logger LOG = LoggerFactory.getLogger(JobPort.class);
+
+    void serve(FrameStream stream) throws IOException {
+        if (context.moves().server().isFromOtherSite(stream) || stream.peer().filter(peer -> !peer.isNode()).isPresent()) {
+            throw new IOException("only nodes of the local site may move jobs, not " + stream.peer().orElseThrow());
+        }
+        try (JobLink link = new JobLink(stream)) {
+            try {
+                dispatch(link, link.receive(JobMessage.class));
+            } catch (IOException | RuntimeException | Error e) {
+                LOG.debug("a connection for job moves has ended", e);
+                link.send(new JobMessage.Failed(Failures.describe(e)));
+            }
+        } catch (IOException closed) {
+            LOG.debug("the other node has closed its connection for job moves");
+        }
+    }
+
+    private void dispatch(JobLink link, JobMessage first) throws IOException {
+        StubRequests stubs = new StubRequests(context, handovers, records);
+        switch (first) {
+            case JobMessage.Offer offer -> {
+                requireSender(link, Optional.of(offer.from()));
+                try (JobArrival arrival = new JobArrival(context, handovers, records, link, offer)) {
+                    arrival.serve();
+                }
+            }
+            case JobMessage.Report report -> {
+                requireSender(link, records.get(report.moveId()).map(MoveRecord::peer));
+                link.send(new JobMessage.Report(report.moveId(), handovers.answer(report)));
+            }
+            case JobMessage.Signal signal -> link.send(stubs.signal(signal));
+            case JobMessage.AwaitEnd await -> stubs.awaitEnd(link, await.jobId());
+            default -> throw new IOException("a connection cannot begin with this message");
+        }
+    }
+
+    private static void requireSender(JobLink link, Optional<String> node) throws IOException {
+        if (node.isPresent() && link.stream().peer().filter(peer -> !peer.name().equals(node.get())).isPresent()) {
+            throw new IOException("only " + node.get() + " may send this message");
+        }
+    }
+}
+

@@ -1,0 +1,66 @@
+package org.fulcrum.runtime.move.job;
+
+import org.fulcrum.runtime.linux.job.ProcessId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import java.util.Map;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
+import org.fulcrum.runtime.linux.job.FrozenCopy;
+import org.fulcrum.runtime.linux.job.NewFamily;
+import org.fulcrum.runtime.platform.job.JobUser;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * What one node stores about one move of a job.
+ *
+ * @param peer the other node
+ * @param job the job as this node sees it
+ */
+public record MoveRecord(String moveId, JobHandover state, String peer, Job job, JobUser user, ProcessTerms terms, Copy copy) {
+    /**
+     * Facts about this node's copy of the job.
+     *
+     * @param movedSignals mask of the signals that were pending in the first process
+     * @param scratch at the first home, the entries that have moved with the job
+     */
+    public record Copy(ProcessId keeper, List<FrozenCopy.Locks> locks, long movedSignals, List<ScratchEntry> scratch) {
+        static Copy of(ProcessId keeper, List<FrozenCopy.Locks> locks) {
+            return new Copy(keeper, locks, 0, List.of());
+        }
+    }
+
+    /** Checks the id, because it becomes a part of paths. */
+    public MoveRecord {
+        if (!moveId.matches("[A-Za-z0-9-]{1,100}")) {
+            throw new IllegalArgumentException("invalid id of a move");
+        }
+    }
+
+    MoveRecord with(JobHandover next) {
+        return new MoveRecord(moveId, next, peer, job, user, terms, copy);
+    }
+
+    MoveRecord with(Job here, Copy facts) {
+        return new MoveRecord(moveId, state, peer, here, user, terms, facts);
+    }
+
+    ProcessId firstProcess() {
+        return new ProcessId(job.firstPid(), job.firstStartTicks());
+    }
+
+    /** Returns whether the job's first process on this node has become a stub, which may have ended since. */
+    boolean hasStub() {
+        return state == JobHandover.LEFT && job.keeperPid() == 0;
+    }
+
+    /** Returns the directories that this node has created for the job, by the paths that the job sees. */
+    Map<String, String> scratchPlaces() {
+        Map<String, String> places = new TreeMap<>();
+        JobContext.SCRATCH_DIRECTORIES.forEach(directory -> places.put(directory, NewFamily.privateDirectory(directory, moveId)));
+        places.values().removeIf(place -> state.isOfOldHome() || !Files.exists(Path.of(place)));
+        return places;
+    }
+}

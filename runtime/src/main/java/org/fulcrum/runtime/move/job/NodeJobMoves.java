@@ -1,0 +1,209 @@
+package org.fulcrum.runtime.move.job;
+
+import java.util.Map;
+import java.util.Optional;
+import org.fulcrum.runtime.wire.Frames;
+import java.util.function.Function;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.move.rules.Admission;
+import java.util.concurrent.CompletableFuture;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.api.Verdict;
+import org.slf4j.Logger;
+import java.util.concurrent.ConcurrentHashMap;
+import java.nio.file.Path;
+import java.io.IOException;
+import org.slf4j.LoggerFactory;
+import org.fulcrum.runtime.linux.sys.NativePrograms;
+import java.time.Duration;
+import java.util.Set;
+import org.fulcrum.runtime.move.rules.EngineSettings;
+import org.fulcrum.runtime.log.Failures;
+import java.util.List;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.api.OperatorException;
+import java.io.UncheckedIOException;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
+import java.util.OptionalInt;
+import java.util.function.IntFunction;
+import org.fulcrum.runtime.move.steps.MoveContext;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.MoveResult;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.platform.job.Obstacle;
+
+/** The job moves of a real node. */
+public final class NodeJobMoves implements JobMoves, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeJobMoves.class);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Function<JobHome, JobContext> contextOf;
+    private final MoveRecords records;
+    private final Map<ProcessId, String> jobsByStub = new ConcurrentHashMap<>();
+    private final Set<String> ordered = ConcurrentHashMap.newKeySet();
+    private volatile Optional<Started> started = Optional.empty();
+
+    private record Started(JobContext context, Handovers handovers, ShutdownSignals shutdown) {}
+
+    /** Reads the records of earlier moves. {@code bringHome} starts the homecoming of a process. */
+    public NodeJobMoves(EngineSettings settings, MoveContext moves, Admission admission, ManagedProcesses processes,
+            IntFunction<CompletableFuture<MoveResult>> bringHome) throws IOException {
+        Path directory = settings.programDirectory();
+        Agent.Programs programs = new Agent.Programs(NativePrograms.unpack("fulcrum-job", directory), NativePrograms.unpack("fulcrum-keeper", directory));
+        contextOf = home -> new JobContext(settings, moves, admission, processes, bringHome, programs, home);
+        records = new MoveRecords(settings.stateDirectory());
+    }
+
+    @Override
+    public void start(JobHome home) {
+        JobContext context = contextOf.apply(home);
+        started = Optional.of(new Started(context, new Handovers(context, records, this::connectStub), new ShutdownSignals(home::isDrained)));
+        try {
+            handovers().takeOver();
+            records.removeOld();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot continue the moves of jobs: " + e.getMessage(), e);
+        }
+        context.moves().server().serve(Frames.PURPOSE_JOB_MOVE, new JobPort(context, handovers(), records)::serve);
+    }
+
+    private JobContext context() {
+        return started.orElseThrow().context();
+    }
+
+    private Handovers handovers() {
+        return started.orElseThrow().handovers();
+    }
+
+    private Stream<Handover> open() {
+        return started.stream().flatMap(parts -> parts.handovers().all().stream());
+    }
+
+    private void connectStub(MoveRecord record) {
+        ProcessId stub = record.firstProcess();
+        if (record.hasStub() && stub.isAlive()) {
+            jobsByStub.put(stub, record.job().id());
+            Thread.ofPlatform().daemon().name("stub " + record.job().id()).start(() -> {
+                new StubLink(context(), record, started.orElseThrow().shutdown()).run();
+                jobsByStub.remove(stub);
+            });
+        }
+    }
+
+    private Optional<Reason> orderBlocker(Job job, Optional<String> node) {
+        if (node.equals(Optional.of(context().self()))) {
+            return Optional.of(Finding.THERE_ALREADY.blocker("the home of the job is " + node.get() + " already"));
+        }
+        boolean hasLeft = records.lastOf(job.id()).filter(last -> !last.state().runs() || last.job().epoch() != job.epoch()).isPresent();
+        if (hasLeft || handovers().ofJob(job.id()).isPresent()) {
+            return Optional.of(moving(job));
+        }
+        return hasEnded(job) ? Optional.of(Finding.ENDED.blocker("job " + job.id() + " has ended")) : context().rootBlocker();
+    }
+
+    private static boolean hasEnded(Job job) {
+        return !ProcFs.isAlive(job.firstPid(), job.firstStartTicks());
+    }
+
+    private static Reason moving(Job job) {
+        return Reason.blocker("not-now", "job " + job.id() + " is moving already");
+    }
+
+    private static Reason failure(Job job, Exception cause) {
+        LOG.debug("cannot examine job {}", job.id(), cause);
+        return Obstacle.TARGET.blocker("cannot examine job " + job.id() + ": " + Failures.describe(cause));
+    }
+
+    @Override
+    public Verdict explain(Job job, Optional<String> node, Options options) {
+        Optional<Reason> blocker = orderBlocker(job, node);
+        if (blocker.isPresent()) {
+            return Verdict.of(List.of(blocker.get()), 0, 0);
+        }
+        try (JobLink link = node.isPresent() ? context().connect(node.get()) : null;
+                JobExamination examination = new JobExamination(context(), job, options, Optional.ofNullable(link))) {
+            return examination.verdict(false);
+        } catch (IOException | RuntimeException e) {
+            return Verdict.of(List.of(failure(job, e)), 0, 0);
+        }
+    }
+
+    @Override
+    public MoveResult move(Job job, String node, Options options) throws OperatorException {
+        if (!ordered.add(job.id())) {
+            return new MoveResult.Refused(List.of(moving(job)));
+        }
+        try {
+            Optional<Reason> blocker = orderBlocker(job, Optional.of(node));
+            MoveResult result = blocker.isPresent() ? new MoveResult.Refused(List.of(blocker.get())) : perform(job, node, options);
+            return !result.succeeded() && hasEnded(job) && !blocker.equals(Optional.of(moving(job))) ? new MoveResult.Ended() : result;
+        } finally {
+            ordered.remove(job.id());
+        }
+    }
+
+    private MoveResult perform(Job job, String node, Options options) throws OperatorException {
+        try (JobLink link = context().connect(node); JobExamination examination = new JobExamination(context(), job, options, Optional.of(link))) {
+            records.removeOld();
+            return new JobDeparture(context(), handovers(), job, node, link, examination).perform();
+        } catch (IOException | RuntimeException e) {
+            return new MoveResult.Refused(List.of(failure(job, e)));
+        }
+    }
+
+    @Override
+    public List<OpenMove> openMoves() {
+        return open().filter(handover -> handover.copy().exists())
+                .map(handover -> new OpenMove(handover.record().job(), handover.record().peer(), handover.doubt())).toList();
+    }
+
+    @Override
+    public void resolve(String jobId, boolean resumes) throws OperatorException {
+        Handover handover = handovers().ofJob(jobId).filter(found -> !found.isAttended() && found.doubt().isPresent())
+                .orElseThrow(() -> new OperatorException("not-in-doubt", "job " + jobId + " is not in doubt on " + context().self()));
+        try {
+            handover.resolve(resumes);
+        } catch (IOException | RuntimeException e) {
+            throw new OperatorException("in-doubt", "job " + jobId + " stays frozen: " + Failures.describe(e));
+        }
+    }
+
+    @Override
+    public OptionalInt waitStatus(Job job) {
+        return records.arrivalOf(job).map(records::waitStatus).orElse(OptionalInt.empty());
+    }
+
+    @Override
+    public List<String> scratchDirectories(Job job) {
+        return records.arrivalOf(job).map(arrival -> List.copyOf(arrival.scratchPlaces().values())).orElse(List.of());
+    }
+
+    @Override
+    public boolean owns(int pid) {
+        return (open().findAny().isPresent() || !jobsByStub.isEmpty())
+                && ProcessId.lineOf(pid).anyMatch(process -> open().anyMatch(handover -> handover.claims(process)) || jobsByStub.containsKey(process));
+    }
+
+    @Override
+    public Optional<String> jobOfStub(int pid) {
+        return jobsByStub.isEmpty() ? Optional.empty() : Optional.ofNullable(jobsByStub.get(ProcessId.of(pid)));
+    }
+
+    @Override
+    public List<String> relayedJobs() {
+        return List.of();
+    }
+
+    /** Waits up to 30 s for moves in progress, because their jobs would stay frozen until the next runtime starts. */
+    @Override
+    public void close() {
+        started.ifPresent(parts -> parts.shutdown().noteRuntimeStop());
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        while (open().anyMatch(handover -> handover.doubt().isEmpty()) && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        }
+    }
+}

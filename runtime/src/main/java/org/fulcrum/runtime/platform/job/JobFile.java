@@ -1,0 +1,26 @@
+package org.fulcrum.runtime.platform.job;
+
+import org.fulcrum.runtime.platform.FileIdentity;
+
+/** A file or directory that a job has open or mapped, and how the new home gets it. */
+public sealed interface JobFile {
+    /** A scratch file, a device or a file of the kernel, which the new home opens by its path. */
+    record Local(String path) implements JobFile {}
+
+    /** A file that both nodes see. The new home must drop what it has cached of the file. */
+    record Shared(String path) implements JobFile {}
+
+    /** A file that the job only reads, and of which the new home has an equal one. */
+    record Equal(FileIdentity identity) implements JobFile {}
+
+    /** A deleted file, or a file that the new home lacks. The copy gets no name. */
+    record Copy(String path) implements JobFile {}
+
+    /** A copy in memory, with the seals of memfd_create(2). */
+    record Memory(String name, int seals) implements JobFile {}
+
+    /** Returns whether the content of the file follows the image. */
+    default boolean isCopied() {
+        return this instanceof Copy || this instanceof Memory;
+    }
+}

@@ -1,0 +1,64 @@
+package org.fulcrum.runtime.platform.job;
+
+import java.util.List;
+
+/**
+ * An open file description (open(2)), which several descriptors and processes may share.
+ *
+ * @param flags access mode and status flags
+ */
+public record OpenFile(int flags, Content content) {
+    /** The object that is open. */
+    public sealed interface Content {}
+
+    /** A file with an index in {@link JobImage#files}. */
+    public record Regular(int file, long offset) implements Content {}
+
+    /**
+     * An end of a pipe.
+     *
+     * @param key equal for all ends of one pipe
+     * @param path empty unless the pipe has a name
+     * @param queued unread bytes; only one end has them
+     */
+    public record PipeEnd(String key, String path, int capacity, byte[] queued) implements Content {}
+
+    /** An end of a pseudoterminal, with its struct termios and struct winsize. */
+    public record TerminalEnd(int number, boolean isMaster, byte[] modes, byte[] size) implements Content {}
+
+    /**
+     * An end of a connection. If no end has the key {@code peer}, the other end is closed.
+     *
+     * @param shutdown 1 if reading is shut down, plus 2 if writing is
+     */
+    public record SocketEnd(SocketKind kind, String key, String peer, byte[] queued, int shutdown) implements Content {}
+
+    /**
+     * A socket without a connection.
+     *
+     * @param address its struct sockaddr; empty if the socket is not bound
+     * @param backlog the argument of listen(2); negative if the socket does not listen
+     */
+    public record Unconnected(SocketKind kind, byte[] address, int backlog) implements Content {}
+
+    /** The arguments of socket(2), and the options. */
+    public record SocketKind(int domain, int type, List<SocketOption> options) {}
+
+    /** The arguments of setsockopt(2). */
+    public record SocketOption(int level, int name, byte[] value) {}
+
+    /** An eventfd. */
+    public record EventCounter(long count, boolean isSemaphore) implements Content {}
+
+    /** A signalfd. */
+    public record SignalReader(long mask) implements Content {}
+
+    /** A timerfd, with its struct itimerspec and its unread expirations. */
+    public record TimerReader(int clock, byte[] times, long ticks) implements Content {}
+
+    /** An epoll instance. {@link MemberFiles#watches} has its entries. */
+    public record EventPoll() implements Content {}
+
+    /** A stream of the old home that {@code --nohup} replaces: input by /dev/null, output by a file. */
+    public record Freed() implements Content {}
+}
