@@ -32,6 +32,7 @@ public final class OpenFlags {
 
     /** Forbids links such as /proc/PID/root, which the kernel would follow with the caller's capabilities. */
     public static final int RESOLVE_NO_MAGICLINKS = 2;
+
     public static final int O_RDONLY = 0;
     public static final int O_NOCTTY = 0x100;
     public static final int O_TRUNC = 0x200;

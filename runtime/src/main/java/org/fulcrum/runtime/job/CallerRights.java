@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.job;
 
-import org.fulcrum.runtime.linux.sys.JobUnits;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +12,7 @@ import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.linux.proc.Niceness;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.linux.sys.JobUnits;
 
 /** Reads the rights of a caller at the local socket, for a job on another node. */
 public final class CallerRights {
@@ -72,6 +71,4 @@ public final class CallerRights {
             return false;
         }
     }
-
-    
 }

@@ -1,16 +1,6 @@
 package org.fulcrum.runtime.job;
 
-import org.fulcrum.runtime.linux.sys.JobUnits;
-
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.OutputStream;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -18,12 +8,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.linux.net.FrameStream;
-import org.fulcrum.runtime.linux.sys.ChildProcesses;
+import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.StreamServer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,8 +21,6 @@ public final class JobReception {
     private static final Logger LOG = LoggerFactory.getLogger(JobReception.class);
     private static final long TOKEN_LIFE_MILLIS = 60_000;
     private static final int KEY_BYTES = 16;
-
-    
 
     private final SecureRandom random = new SecureRandom();
     private final StreamServer server;
@@ -101,6 +88,4 @@ public final class JobReception {
             throw new IOException("refused a job, because node " + callerNode.name() + " is forbidden");
         }
     }
-
-    
 }

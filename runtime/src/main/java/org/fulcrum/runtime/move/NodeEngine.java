@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.move;
 
-import org.fulcrum.runtime.move.job.JobMoves;
-import org.fulcrum.runtime.move.job.NodeJobMoves;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -40,6 +37,8 @@ import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.mailbox.PostOffice;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.move.job.NodeJobMoves;
 import org.fulcrum.runtime.move.process.HostEvents;
 import org.fulcrum.runtime.move.process.Journal;
 import org.fulcrum.runtime.move.process.ManagedProcess;
@@ -87,7 +86,7 @@ public final class NodeEngine implements Engine {
     private final EngineStop engineStop;
     private final Examination examination;
     private final MovePerformer performer;
-private final NodeJobMoves jobMoves;
+    private final NodeJobMoves jobMoves;
     private final ConcurrentLinkedDeque<MoveProgress> activities = new ConcurrentLinkedDeque<>();
     private final AtomicLong moveIds = new AtomicLong();
     private final PauseEstimate pauseEstimate = new PauseEstimate();
@@ -128,7 +127,7 @@ private final NodeJobMoves jobMoves;
         Moves moves = new Moves(context, settings.streamAddress(), hostEvents);
         performer = new MovePerformer(moves, examination, recovery, processes);
         jobMoves = new NodeJobMoves(settings, context, admission, processes, bringHome);
-recovery.run(); // a recovered body may ask to come home at once, which needs the performer
+        recovery.run(); // a recovered body may ask to come home at once, which needs the performer
         postOffice = new PostOffice(
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
         warmUp = settings.warmUp()
@@ -156,9 +155,11 @@ recovery.run(); // a recovered body may ask to come home at once, which needs th
     }
 
     /** Returns the moves of whole jobs. */
-public JobMoves jobMoves() { return jobMoves; }
+    public JobMoves jobMoves() {
+        return jobMoves;
+    }
 
-/** Returns the stream port. */
+    /** Returns the stream port. */
     public StreamServer streamServer() {
         return server;
     }
@@ -255,11 +256,11 @@ public JobMoves jobMoves() { return jobMoves; }
                 return move(pid, settings.nodeName(), order); // only an administrator may choose another host
             }
             engineStop.beginMove(process, node);
-// Must follow beginMove: the move of a job first claims a process, and then checks that it is at home.
-if (!node.equals(settings.nodeName()) && jobMoves.owns(pid)) {
-process.endMove();
-return refused("not-now", process(pid) + " cannot be moved now: its job gets a new home");
-}
+            // Must follow beginMove: the move of a job first claims a process, and then checks that it is at home.
+            if (!node.equals(settings.nodeName()) && jobMoves.owns(pid)) {
+                process.endMove();
+                return refused("not-now", process(pid) + " cannot be moved now: its job gets a new home");
+            }
             process.setPrivilegedAtOrder(privileged);
         } catch (OperatorException e) {
             return refused(e.code(), String.valueOf(e.getMessage()));
@@ -382,7 +383,7 @@ return refused("not-now", process(pid) + " cannot be moved now: its job gets a n
     @Override
     public void stop(boolean ownStayAway) {
         warmUp.ifPresent(WarmUp::close);
-jobMoves.close();
+        jobMoves.close();
         admission.setGuestRefusal(Optional.of(settings.nodeName() + " is stopping"));
         engineStop.run(ownStayAway);
         processes.close();

@@ -11,11 +11,10 @@ package org.fulcrum.runtime.platform;
  * @param intervalNanos time between two signals, in nanoseconds; 0 if the timer sends only one
  * @param remainingNanos time until the next signal, in nanoseconds; 0 if the timer is not armed
  */
-public record ThreadTimer(
-        int id, int clock, int signal, long value, int tid, long intervalNanos, long remainingNanos) {
-/** Value of {@code tid} for a timer that signals the whole process. Only moves of jobs carry such timers. */
-public static final int WHOLE_PROCESS = 0;
+public record ThreadTimer(int id, int clock, int signal, long value, int tid, long intervalNanos, long remainingNanos) {
+    /** Value of {@code tid} for a timer that signals the whole process. Only moves of jobs carry such timers. */
+    public static final int WHOLE_PROCESS = 0;
 
-/** Value of {@code tid} for a timer that sends no signal. Only moves of jobs carry such timers. */
-public static final int NOBODY = -1;
+    /** Value of {@code tid} for a timer that sends no signal. Only moves of jobs carry such timers. */
+    public static final int NOBODY = -1;
 }

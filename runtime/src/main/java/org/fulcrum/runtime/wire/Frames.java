@@ -143,8 +143,8 @@ public final class Frames {
     /** Purpose of a connection: requests of a node or a person. Needs a certificate, but no ticket. */
     public static final int PURPOSE_REQUESTS = 6;
 
-/** Purpose of a connection: the move of a job. Needs the certificate of a node of the site, but no ticket. */
-public static final int PURPOSE_JOB_MOVE = 7;
+    /** Purpose of a connection: the move of a job. Needs the certificate of a node of the site, but no ticket. */
+    public static final int PURPOSE_JOB_MOVE = 7;
 
     private Frames() {}
 }

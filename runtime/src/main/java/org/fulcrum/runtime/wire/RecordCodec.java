@@ -1,21 +1,20 @@
 package org.fulcrum.runtime.wire;
 
 import java.io.IOException;
-import java.util.function.Function;
-import org.fulcrum.postal.codec.FrameReader;
-import java.util.List;
-import java.util.Arrays;
-import java.util.ArrayList;
-import org.fulcrum.postal.codec.FrameWriter;
-
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.postal.codec.FrameWriter;
 
 /**
  * Converts public records to bytes, field by field. Each record has its length in front, so a reader skips fields that
- * a later release has appended. Enums, and the kinds of a sealed interface, are written by name. The reader creates only
- * the declared types. Thread-safe.
+ * a later release has appended. Enums, and the kinds of a sealed interface, are written by name. The reader creates
+ * only the declared types. Thread-safe.
  */
 public final class RecordCodec {
     private static final int MAX_BYTES = ImageCodec.MAX_BYTES;
@@ -102,7 +101,9 @@ public final class RecordCodec {
 
     private static <T> T named(FrameReader in, T[] choices, Function<T, String> nameOf) throws IOException {
         String name = in.string(Wire.MAX_TEXT_BYTES);
-        return Arrays.stream(choices).filter(choice -> nameOf.apply(choice).equals(name)).findFirst()
+        return Arrays.stream(choices)
+                .filter(choice -> nameOf.apply(choice).equals(name))
+                .findFirst()
                 .orElseThrow(() -> new IOException("this release does not know " + name));
     }
 

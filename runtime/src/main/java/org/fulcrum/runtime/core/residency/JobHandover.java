@@ -70,21 +70,24 @@ public enum JobHandover {
     /** Returns the state after the other node has reported its state. The report may be old. */
     public JobHandover afterReport(JobHandover peer) {
         return switch (this) {
-            case FROZEN -> switch (peer) {
-                case RUNNING -> LEFT;
-                case UNKNOWN, DISCARDED -> KEPT;
-                default -> this;
-            };
-            case HANDED_OVER -> switch (peer) {
-                case RUNNING -> LEFT;
-                case DISCARDED -> KEPT;
-                default -> this;
-            };
-            case PREPARED -> switch (peer) {
-                case HANDED_OVER, LEFT -> RUNNING;
-                case FROZEN, KEPT -> DISCARDED;
-                default -> this;
-            };
+            case FROZEN ->
+                switch (peer) {
+                    case RUNNING -> LEFT;
+                    case UNKNOWN, DISCARDED -> KEPT;
+                    default -> this;
+                };
+            case HANDED_OVER ->
+                switch (peer) {
+                    case RUNNING -> LEFT;
+                    case DISCARDED -> KEPT;
+                    default -> this;
+                };
+            case PREPARED ->
+                switch (peer) {
+                    case HANDED_OVER, LEFT -> RUNNING;
+                    case FROZEN, KEPT -> DISCARDED;
+                    default -> this;
+                };
             default -> this;
         };
     }

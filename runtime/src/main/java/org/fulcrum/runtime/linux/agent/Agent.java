@@ -1,28 +1,29 @@
 package org.fulcrum.runtime.linux.agent;
 
-import java.nio.ByteOrder;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import java.nio.file.Path;
-import org.fulcrum.runtime.linux.proc.KernelText;
-import java.io.IOException;
-import org.fulcrum.runtime.abi.Errno;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_SEQPACKET_CLOEXEC;
-import static org.fulcrum.runtime.abi.Prctl.PR_SET_DUMPABLE;
-import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
-import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.platform.job.JobUser;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
-import java.util.List;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
-import java.nio.ByteBuffer;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.JobUnits;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
-import org.fulcrum.runtime.linux.sys.Kernel;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_DUMPABLE;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_SEQPACKET_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.List;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.KernelText;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.JobUnits;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.platform.job.JobUser;
 
 /** A process that executes system calls for the runtime (native-btl/keeper). It ends when this object is closed. */
 public final class Agent implements SystemCalls, AutoCloseable {
@@ -93,7 +94,8 @@ public final class Agent implements SystemCalls, AutoCloseable {
 
     /** Returns the pid of the agent in the runtime's namespace. */
     public int localPid() {
-        return (int) KernelText.field(KernelFiles.read(Path.of("/proc/self/fdinfo/" + pidfd)), "Pid:").orElseThrow();
+        return (int) KernelText.field(KernelFiles.read(Path.of("/proc/self/fdinfo/" + pidfd)), "Pid:")
+                .orElseThrow();
     }
 
     @Override
@@ -118,7 +120,8 @@ public final class Agent implements SystemCalls, AutoCloseable {
         }
         message.put(HEAD_BYTES, packed.data(), 0, packed.data().length);
         long bytes = (long) HEAD_BYTES + packed.data().length;
-        Kernel.check(Kernel.call(Nr.SENDTO, socket, message.address(), bytes, MSG_NOSIGNAL, 0, 0), "sending to an agent");
+        Kernel.check(
+                Kernel.call(Nr.SENDTO, socket, message.address(), bytes, MSG_NOSIGNAL, 0, 0), "sending to an agent");
         return packed;
     }
 
@@ -137,7 +140,8 @@ public final class Agent implements SystemCalls, AutoCloseable {
 
     /** Copies a descriptor of the runtime into the agent. Returns its number there. */
     public int give(int fd) {
-        ByteBuffer header = ByteBuffer.wrap(Descriptors.message(dataAddress, -1)).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer header =
+                ByteBuffer.wrap(Descriptors.message(dataAddress, -1)).order(ByteOrder.LITTLE_ENDIAN);
         PackedArguments packed = send(Nr.RECVMSG, CHANNEL, header, 0);
         Descriptors.send(socket, fd);
         Kernel.check(receive(packed), "giving a descriptor to an agent");

@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.linux.agent;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
 import java.util.ArrayList;
 import java.util.List;
+import org.fulcrum.runtime.linux.sys.Descriptors;
 
 /** Descriptors of the runtime that are closed together. */
 public final class DescriptorPool implements AutoCloseable {
@@ -22,4 +22,3 @@ public final class DescriptorPool implements AutoCloseable {
         descriptors.clear();
     }
 }
-

@@ -1,22 +1,24 @@
 package org.fulcrum.runtime.linux.agent;
 
-import java.nio.ByteBuffer;
 import static org.fulcrum.runtime.abi.OpenFlags.PATH_MAX;
-import org.fulcrum.runtime.abi.Errno;
-import static org.fulcrum.runtime.abi.StatLayout.S_IWUSR;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
-import org.fulcrum.runtime.abi.Nr;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
+import static org.fulcrum.runtime.abi.StatLayout.S_IWUSR;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.nio.ByteBuffer;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
 
 /** Small questions about files and descriptors. */
 public final class FileCalls {
     private static final int STATFS_BYTES = 120;
     private static final int STATFS_FLAGS = 80;
     private static final long NFS_MAGIC = 0x6969;
+    private static final long FUSE_MAGIC = 0x6573_5546;
 
     private FileCalls() {}
 
@@ -39,13 +41,22 @@ public final class FileCalls {
 
     /** Returns whether a link in /proc/PID/fd or /proc/PID/map_files stands for a file that is open for writing. */
     public static boolean isOpenForWriting(String link) {
-        return FileStatus.of(RUNTIME, link).filter(status -> (status.mode() & S_IWUSR) != 0).isPresent();
+        return FileStatus.of(RUNTIME, link)
+                .filter(status -> (status.mode() & S_IWUSR) != 0)
+                .isPresent();
     }
 
     /** Returns whether a descriptor of the runtime is a file on NFS. */
     public static boolean isOnNfs(int fd) {
         ByteBuffer system = struct(STATFS_BYTES);
         return RUNTIME.call(Nr.FSTATFS, fd, system) == 0 && system.getLong(0) == NFS_MAGIC;
+    }
+
+    /** Returns whether a path is on NFS or FUSE, whose clients may show what another node has already changed. */
+    public static boolean mayBeStale(SystemCalls calls, String path) {
+        ByteBuffer system = struct(STATFS_BYTES);
+        return calls.call(Nr.STATFS, path, system) == 0
+                && (system.getLong(0) == NFS_MAGIC || system.getLong(0) == FUSE_MAGIC);
     }
 
     /** Returns MS_NOEXEC if a path is mounted with this flag, else 0. */

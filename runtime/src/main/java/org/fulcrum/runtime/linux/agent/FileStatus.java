@@ -1,18 +1,20 @@
 package org.fulcrum.runtime.linux.agent;
 
-import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
-import java.nio.ByteBuffer;
-import static org.fulcrum.runtime.abi.OpenFlags.AT_SYMLINK_NOFOLLOW;
-import org.fulcrum.runtime.abi.Errno;
-import java.util.Optional;
-import org.fulcrum.runtime.linux.sys.KernelException;
 import static org.fulcrum.runtime.abi.OpenFlags.AT_EMPTY_PATH;
-import java.util.concurrent.TimeUnit;
-import org.fulcrum.runtime.abi.Nr;
 import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.AT_STATX_DONT_SYNC;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_STATX_FORCE_SYNC;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_SYMLINK_NOFOLLOW;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.KernelException;
 
 /**
  * The result of statx(2).
@@ -21,11 +23,21 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
  * @param major major number of a device file
  * @param minor minor number of a device file
  */
-public record FileStatus(int mode, int uid, int links, long device, long inode, long size, long usedBytes, long changedNanos,
-        long modifiedNanos, int major, int minor) {
+public record FileStatus(
+        int mode,
+        int uid,
+        int links,
+        long device,
+        long inode,
+        long size,
+        long usedBytes,
+        long changedNanos,
+        long modifiedNanos,
+        int major,
+        int minor) {
     private static final int STATX_BYTES = 256;
     private static final int BLOCK_BYTES = 512;
-private static final int BASIC_FIELDS = 0x7ff;
+    private static final int BASIC_FIELDS = 0x7ff;
 
     /** Returns the cached status of a descriptor of the runtime. */
     public static FileStatus of(int fd) {
@@ -38,19 +50,36 @@ private static final int BASIC_FIELDS = 0x7ff;
         return of(calls, AT_FDCWD, path, AT_SYMLINK_NOFOLLOW);
     }
 
-    static Optional<FileStatus> of(SystemCalls calls, int directory, String path, int flags) {
+    private static Optional<FileStatus> of(SystemCalls calls, int directory, String path, int flags) {
         ByteBuffer s = struct(STATX_BYTES);
         if (calls.call(Nr.STATX, directory, path, flags, BASIC_FIELDS, s) != 0) {
             return Optional.empty();
         }
-        return Optional.of(new FileStatus(s.getChar(28), s.getInt(20), s.getInt(16), s.getLong(136), s.getLong(32),
-                s.getLong(40), s.getLong(48) * BLOCK_BYTES, nanos(s, 96), nanos(s, 112), s.getInt(128), s.getInt(132)));
+        return Optional.of(new FileStatus(
+                s.getChar(28),
+                s.getInt(20),
+                s.getInt(16),
+                s.getLong(136),
+                s.getLong(32),
+                s.getLong(40),
+                s.getLong(48) * BLOCK_BYTES,
+                nanos(s, 96),
+                nanos(s, 112),
+                s.getInt(128),
+                s.getInt(132)));
+    }
+
+    /** Like {@link #of(SystemCalls, String)}, but asks the file's server. */
+    public static Optional<FileStatus> fromServer(SystemCalls calls, String path) {
+        return of(calls, AT_FDCWD, path, AT_SYMLINK_NOFOLLOW | AT_STATX_FORCE_SYNC);
     }
 
     /** Returns the cached status of the file behind a link in /proc. */
-public static Optional<FileStatus> ofTarget(String link) { return of(RUNTIME, AT_FDCWD, link, AT_STATX_DONT_SYNC); }
+    public static Optional<FileStatus> ofTarget(String link) {
+        return of(RUNTIME, AT_FDCWD, link, AT_STATX_DONT_SYNC);
+    }
 
-private static long nanos(ByteBuffer s, int offset) {
+    private static long nanos(ByteBuffer s, int offset) {
         return TimeUnit.SECONDS.toNanos(s.getLong(offset)) + s.getInt(offset + Long.BYTES);
     }
 

@@ -19,7 +19,8 @@ final class PackedArguments {
         for (int i = 0; i < arguments.length; i++) {
             registers[i] = address + offset;
             switch (arguments[i]) {
-                case String text -> System.arraycopy(text.getBytes(StandardCharsets.ISO_8859_1), 0, data, offset, text.length());
+                case String text ->
+                    System.arraycopy(text.getBytes(StandardCharsets.ISO_8859_1), 0, data, offset, text.length());
                 case byte[] bytes -> System.arraycopy(bytes, 0, data, offset, bytes.length);
                 case ByteBuffer struct -> struct.get(0, data, offset, struct.capacity());
                 default -> registers[i] = ((Number) arguments[i]).longValue();

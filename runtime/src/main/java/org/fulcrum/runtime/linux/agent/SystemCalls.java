@@ -1,12 +1,12 @@
 package org.fulcrum.runtime.linux.agent;
 
-import java.nio.ByteOrder;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import java.nio.ByteBuffer;
-import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
+import java.nio.ByteOrder;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 
 /**
  * Executes system calls in some process. An argument is a number, a {@code String} with one character per byte, a

@@ -1,28 +1,25 @@
 package org.fulcrum.runtime.linux.agent;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
-import java.util.Collections;
-import java.nio.charset.StandardCharsets;
-import org.fulcrum.runtime.abi.Nr;
-import static org.fulcrum.runtime.abi.OpenFlags.AT_STATX_FORCE_SYNC;
-import org.fulcrum.runtime.platform.job.JobUser;
-import java.util.List;
-import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_DONTNEED;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
-import org.fulcrum.runtime.linux.sys.KernelException;
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
 import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.platform.job.JobUser;
 
 /** An agent with exactly the rights of a job's user. It makes all calls that name the user's files. */
 public final class UserAgent implements SystemCalls, AutoCloseable {
@@ -83,43 +80,44 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
 
     /** Opens the file behind a descriptor of the runtime again, even if the file has no name. */
     public int reopen(int fd, int flags, String description) {
-return (int) Kernel.check(tryReopen(fd, flags), "opening " + description + " as the job's user");
-}
+        return (int) Kernel.check(tryReopen(fd, flags), "opening " + description + " as the job's user");
+    }
 
-/** Like {@link #reopen}, but returns a negative errno. */
-public int tryReopen(int fd, int flags) { int given = agent.give(fd);
+    /** Like {@link #reopen}, but returns a negative errno. */
+    public int tryReopen(int fd, int flags) {
+        int given = agent.give(fd);
         long opened = call(Nr.OPENAT, ownDescriptors, Integer.toString(given), (flags & ~O_NOFOLLOW) | O_NOCTTY);
         call(Nr.CLOSE, given);
         return opened < 0 ? (int) opened : take((int) opened);
     }
 
     /** Returns the text of a file of the kernel; empty if there is no such file. */
-public String read(String path) {
-StringBuilder text = new StringBuilder();
-long fd = call(Nr.OPEN, path, O_RDONLY);
-ByteBuffer part = struct(LISTING_BYTES);
-long bytes;
-while ((bytes = call(Nr.READ, fd, part, LISTING_BYTES)) > 0) { text.append(new String(head(part, (int) bytes), StandardCharsets.ISO_8859_1)); }
-call(Nr.CLOSE, fd);
-return text.toString();
-}
-
-/** Drops what this node has cached of a file on a server. NFS needs both calls. */
-    public void refresh(String path) {
-        if (FileStatus.of(this, AT_FDCWD, path, AT_STATX_FORCE_SYNC).isPresent()) {
-            long fd = call(Nr.OPEN, path, O_NONBLOCK | O_NOCTTY);
-            call(Nr.FADVISE64, fd, 0, 0, POSIX_FADV_DONTNEED);
-            call(Nr.CLOSE, fd);
+    public String read(String path) {
+        StringBuilder text = new StringBuilder();
+        long fd = call(Nr.OPEN, path, O_RDONLY);
+        ByteBuffer part = struct(LISTING_BYTES);
+        long bytes;
+        while ((bytes = call(Nr.READ, fd, part, LISTING_BYTES)) > 0) {
+            text.append(new String(head(part, (int) bytes), StandardCharsets.ISO_8859_1));
         }
+        call(Nr.CLOSE, fd);
+        return text.toString();
     }
 
     /** Returns the paths of the entries of a directory, sorted. Empty if the user cannot read the directory. */
     public List<String> list(String directory) {
+        return list(directory, Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #list(String)}, but stops reading when it has at least {@code enough} entries. */
+    public List<String> list(String directory, int enough) {
         List<String> paths = new ArrayList<>();
         long fd = call(Nr.OPEN, directory, O_DIRECTORY | O_NOFOLLOW);
         ByteBuffer listing = struct(LISTING_BYTES);
         long bytes;
-        while (fd >= 0 && (bytes = require("listing " + directory, Nr.GETDENTS64, fd, listing, LISTING_BYTES)) > 0) {
+        while (fd >= 0
+                && paths.size() < enough
+                && (bytes = require("listing " + directory, Nr.GETDENTS64, fd, listing, LISTING_BYTES)) > 0) {
             for (int at = 0; at < bytes; at += listing.getChar(at + ENTRY_LENGTH)) {
                 String name = SystemCalls.text(listing, at + ENTRY_NAME);
                 if (!name.equals(".") && !name.equals("..")) {

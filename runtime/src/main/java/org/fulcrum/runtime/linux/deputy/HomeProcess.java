@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.linux.deputy;
 
-import java.util.function.Function;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -335,9 +334,11 @@ public final class HomeProcess implements AutoCloseable {
     }
 
     /** Runs work with the stopped process on its tracer thread. */
-public <T> T call(Function<TracedProcess, T> work) { return tracer.call(() -> work.apply(process)); }
+    public <T> T call(Function<TracedProcess, T> work) {
+        return tracer.call(() -> work.apply(process));
+    }
 
-/** Sends a round of pages of the process to the host. */
+    /** Sends a round of pages of the process to the host. */
     public void send(StreamSocket socket, PageRound round, LongConsumer progress) throws IOException {
         PageTransferRunner.send(tracer, process, socket, round, progress);
     }

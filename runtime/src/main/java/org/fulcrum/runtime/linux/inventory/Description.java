@@ -1,24 +1,25 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
-import java.nio.file.Files;
+import static org.fulcrum.runtime.abi.FileControl.F_GETFL;
 import static org.fulcrum.runtime.abi.FileControl.KCMP_FILE;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.ArrayList;
 import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
-import java.nio.file.AccessDeniedException;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+
+import java.io.IOException;
 import java.io.UncheckedIOException;
-import org.fulcrum.runtime.linux.proc.ProcFs;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.abi.Nr;
-import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
-import java.util.List;
-import java.nio.file.NoSuchFileException;
-import static org.fulcrum.runtime.abi.FileControl.F_GETFL;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 /** An open file description of a job, with a copy of it in the runtime. */
 final class Description {
@@ -33,7 +34,10 @@ final class Description {
     record Holder(int pid, int number) {
         static List<Holder> allOf(int pid) {
             try {
-                return ProcFs.numbersIn(Path.of("/proc/" + pid + "/fd")).stream().sorted().map(n -> new Holder(pid, n)).toList();
+                return ProcFs.numbersIn(Path.of("/proc/" + pid + "/fd")).stream()
+                        .sorted()
+                        .map(n -> new Holder(pid, n))
+                        .toList();
             } catch (NoSuchFileException | AccessDeniedException ended) {
                 return List.of();
             } catch (IOException e) {
@@ -56,13 +60,21 @@ final class Description {
 
         /** Returns the words of those lines of fdinfo that begin with a key, without the key. */
         List<List<String>> info(String key) {
-            return ProcFs.text(pid, "fdinfo/" + number).orElse("").lines().filter(line -> line.startsWith(key + ":"))
-                    .map(line -> List.of(line.substring(key.length() + 1).strip().split("\\s+"))).toList();
+            return ProcFs.text(pid, "fdinfo/" + number)
+                    .orElse("")
+                    .lines()
+                    .filter(line -> line.startsWith(key + ":"))
+                    .map(line ->
+                            List.of(line.substring(key.length() + 1).strip().split("\\s+")))
+                    .toList();
         }
 
         /** Returns a number of fdinfo; 0 if there is none. */
         long info(String key, int radix) {
-            return info(key).stream().mapToLong(words -> Long.parseUnsignedLong(words.getFirst(), radix)).findFirst().orElse(0);
+            return info(key).stream()
+                    .mapToLong(words -> Long.parseUnsignedLong(words.getFirst(), radix))
+                    .findFirst()
+                    .orElse(0);
         }
 
         boolean sharesFileWith(Holder other) {
@@ -78,26 +90,44 @@ final class Description {
         flags = (int) Kernel.call(Nr.FCNTL, fd, F_GETFL);
     }
 
-    int index() { return index; }
+    int index() {
+        return index;
+    }
 
     /** Returns the runtime's descriptor. */
-    int fd() { return fd; }
+    int fd() {
+        return fd;
+    }
 
     /** Returns the path, or a name such as {@code pipe:[17]}. */
-    String link() { return link; }
+    String link() {
+        return link;
+    }
 
-    FileStatus status() { return status; }
+    FileStatus status() {
+        return status;
+    }
 
-    int flags() { return flags; }
+    int flags() {
+        return flags;
+    }
 
     /** Returns the job's descriptors for this description. The caller adds to this list. */
-    List<Holder> holders() { return holders; }
+    List<Holder> holders() {
+        return holders;
+    }
 
-    Holder first() { return holders.getFirst(); }
+    Holder first() {
+        return holders.getFirst();
+    }
 
-    boolean reads() { return (flags & O_ACCMODE) != O_WRONLY; }
+    boolean reads() {
+        return (flags & O_ACCMODE) != O_WRONLY;
+    }
 
-    boolean writes() { return (flags & O_ACCMODE) != O_RDONLY; }
+    boolean writes() {
+        return (flags & O_ACCMODE) != O_RDONLY;
+    }
 
     boolean isStandardStream() {
         return holders.stream().anyMatch(holder -> holder.number() <= 2);

@@ -1,15 +1,15 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import java.util.Map;
-import java.util.ArrayList;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.api.PlainText;
-import java.util.SequencedSet;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import org.fulcrum.runtime.api.Reason;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.platform.job.Obstacle;
 
 /** Collects the blockers and warnings about a job. Each cause appears once, with the first process that has it. */
@@ -43,6 +43,9 @@ public final class JobFindings {
     }
 
     private static String name(int pid) {
-        return "process " + pid + ProcFs.text(pid, "comm").map(name -> " (" + name.strip() + ")").orElse("");
+        return "process " + pid
+                + ProcFs.text(pid, "comm")
+                        .map(name -> " (" + name.strip() + ")")
+                        .orElse("");
     }
 }

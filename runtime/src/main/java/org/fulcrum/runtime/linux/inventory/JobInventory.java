@@ -1,29 +1,29 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import java.io.IOException;
-import java.util.Map;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
-import java.util.Set;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.util.TreeSet;
-import org.fulcrum.runtime.platform.job.OpenFile;
-import org.fulcrum.runtime.linux.net.RuntimeSockets;
-import org.fulcrum.runtime.platform.job.MemberFiles;
-import java.util.Objects;
-import org.fulcrum.runtime.linux.proc.PidNamespace;
-import org.fulcrum.runtime.platform.job.Kinship;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import java.util.ArrayList;
-import org.fulcrum.runtime.linux.sys.KernelException;
-import java.util.HashMap;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.platform.job.FamilyPlan;
-import org.fulcrum.runtime.platform.job.Obstacle;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.inventory.Description.Holder;
+import org.fulcrum.runtime.linux.net.RuntimeSockets;
+import org.fulcrum.runtime.linux.proc.PidNamespace;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.platform.job.FamilyPlan;
+import org.fulcrum.runtime.platform.job.Kinship;
+import org.fulcrum.runtime.platform.job.MemberFiles;
+import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.platform.job.OpenFile;
 
 /**
  * Everything that the processes of a job hold. The result is exact only if all of them are frozen. Must be closed soon,
@@ -76,8 +76,17 @@ public final class JobInventory implements AutoCloseable {
         UsedFiles used = new UsedFiles(pool, outsiders, findings);
         OpenFileStates states = new OpenFileStates(scope, descriptions, outsiders, used, findings);
         descriptions.forEach(description -> openFiles.add(states.read(description)));
-        forEach(tables.keySet(), pid -> memberFiles.put(pid, new MemberFiles(used.ofLink(pid, "cwd").index(), used.ofLink(pid, "exe").index(),
-                tables.getOrDefault(pid, List.of()), used.mappedBy(pid), states.watchesOf(pid), states.locksOf(pid))));
+        forEach(
+                tables.keySet(),
+                pid -> memberFiles.put(
+                        pid,
+                        new MemberFiles(
+                                used.ofLink(pid, "cwd").index(),
+                                used.ofLink(pid, "exe").index(),
+                                tables.getOrDefault(pid, List.of()),
+                                used.mappedBy(pid),
+                                states.watchesOf(pid),
+                                states.locksOf(pid))));
         files = used.all();
     }
 
@@ -100,9 +109,13 @@ public final class JobInventory implements AutoCloseable {
             findings.block(Obstacle.BUSY, pid, "its first thread has ended; wait for its end");
         }
         int parent = MemberChecks.numbers(status, "PPid").getLast();
-        family.add(new Kinship(MemberChecks.numbers(status, "NSpid").getLast(), PidNamespace.innerId(parent),
-                MemberChecks.numbers(status, "NSpgid").getLast(), MemberChecks.numbers(status, "NSsid").getLast(),
-                Integer.parseInt(stat[EXIT_SIGNAL_FIELD]), isZombie ? Integer.parseInt(stat[EXIT_CODE_FIELD].strip()) : Kinship.ALIVE));
+        family.add(new Kinship(
+                MemberChecks.numbers(status, "NSpid").getLast(),
+                PidNamespace.innerId(parent),
+                MemberChecks.numbers(status, "NSpgid").getLast(),
+                MemberChecks.numbers(status, "NSsid").getLast(),
+                Integer.parseInt(stat[EXIT_SIGNAL_FIELD]),
+                isZombie ? Integer.parseInt(stat[EXIT_CODE_FIELD].strip()) : Kinship.ALIVE));
         if (!isZombie) {
             MemberChecks.check(pid, scope, findings);
             readDescriptors(pid);
@@ -113,10 +126,15 @@ public final class JobInventory implements AutoCloseable {
         int pidfd = pool.add(Descriptors.pidfd(pid));
         List<MemberFiles.Descriptor> table = new ArrayList<>();
         Set<Integer> ofDeputy = Set.copyOf(RuntimeSockets.of(pid));
-for (Holder holder : Holder.allOf(pid)) {
-if (ofDeputy.contains(holder.number())) { continue; }
+        for (Holder holder : Holder.allOf(pid)) {
+            if (ofDeputy.contains(holder.number())) {
+                continue;
+            }
             List<Description> alike = descriptionsByLink.computeIfAbsent(holder.link(), _ -> new ArrayList<>());
-            Description found = alike.stream().filter(known -> known.first().sharesFileWith(holder)).findFirst().orElse(null);
+            Description found = alike.stream()
+                    .filter(known -> known.first().sharesFileWith(holder))
+                    .findFirst()
+                    .orElse(null);
             if (found == null) {
                 long copy = Kernel.check(Descriptors.copyFromProcess(pidfd, holder.number()), "copying a descriptor");
                 found = new Description(descriptions.size(), pool.add((int) copy));
@@ -124,20 +142,31 @@ if (ofDeputy.contains(holder.number())) { continue; }
                 alike.add(found);
             }
             found.holders().add(holder);
-            table.add(new MemberFiles.Descriptor(holder.number(), found.index(), (holder.info("flags", 8) & O_CLOEXEC) != 0));
+            table.add(new MemberFiles.Descriptor(
+                    holder.number(), found.index(), (holder.info("flags", 8) & O_CLOEXEC) != 0));
         }
         tables.put(pid, table);
     }
 
-    public JobScope scope() { return scope; }
+    public JobScope scope() {
+        return scope;
+    }
 
-    public JobFindings findings() { return findings; }
+    public JobFindings findings() {
+        return findings;
+    }
 
-    public List<Kinship> family() { return family; }
+    public List<Kinship> family() {
+        return family;
+    }
 
-    public List<UsedFile> files() { return files; }
+    public List<UsedFile> files() {
+        return files;
+    }
 
-    public List<OpenFile> openFiles() { return openFiles; }
+    public List<OpenFile> openFiles() {
+        return openFiles;
+    }
 
     /** Returns the files of a living process. */
     public MemberFiles filesOf(int pid) {
@@ -146,8 +175,10 @@ if (ofDeputy.contains(holder.number())) { continue; }
 
     /** Frees the job from a file that it has as a standard stream. */
     public void free(UsedFile stream) {
-        openFiles.replaceAll(open -> open.content() instanceof OpenFile.Regular regular && regular.file() == stream.index()
-                ? new OpenFile(open.flags(), new OpenFile.Freed()) : open);
+        openFiles.replaceAll(
+                open -> open.content() instanceof OpenFile.Regular regular && regular.file() == stream.index()
+                        ? new OpenFile(open.flags(), new OpenFile.Freed())
+                        : open);
     }
 
     @Override

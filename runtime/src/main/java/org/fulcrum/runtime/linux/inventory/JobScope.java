@@ -1,18 +1,17 @@
 package org.fulcrum.runtime.linux.inventory;
 
+import java.util.List;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.platform.job.JobUser;
-import java.util.List;
 
 /**
  * The facts about a job and its move that an inventory needs.
  *
  * @param model a process with the namespaces and restrictions that a job may have
- 
  * @param outputName name of the file that receives the output after {@code --nohup}
  */
-public record JobScope(int firstPid, JobUser user, int model,  List<String> scratchDirectories,
-        boolean nohup, String outputName) {
+public record JobScope(
+        int firstPid, JobUser user, int model, List<String> scratchDirectories, boolean nohup, String outputName) {
     /** Returns whether a path is in a scratch directory. */
     public boolean isScratch(String path) {
         return scratchDirectories.stream().anyMatch(directory -> FileCalls.isIn(path, directory));

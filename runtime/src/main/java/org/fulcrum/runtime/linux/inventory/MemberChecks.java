@@ -1,27 +1,29 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import java.util.Arrays;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.io.IOException;
-import org.fulcrum.runtime.linux.proc.KernelText;
-import org.fulcrum.runtime.linux.proc.Privileges;
-import java.util.stream.IntStream;
 import static org.fulcrum.runtime.abi.FileControl.KCMP_FILES;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import java.util.Collections;
-import java.nio.charset.StandardCharsets;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.platform.job.JobUser;
 import static org.fulcrum.runtime.abi.FileControl.KCMP_FS;
 import static org.fulcrum.runtime.abi.FileControl.KCMP_VM;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.KernelText;
+import org.fulcrum.runtime.linux.proc.Privileges;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.platform.job.JobUser;
 import org.fulcrum.runtime.platform.job.Obstacle;
 
 /** Checks the rights and the restrictions of a job's processes. A move must never free a process from any. */
 public final class MemberChecks {
-    private static final List<String> LINKS = List.of("root", "ns/mnt", "ns/user", "ns/net", "ns/ipc", "ns/uts", "ns/pid", "ns/pid_for_children", "ns/time");
+    private static final List<String> LINKS = List.of(
+            "root", "ns/mnt", "ns/user", "ns/net", "ns/ipc", "ns/uts", "ns/pid", "ns/pid_for_children", "ns/time");
     private static final List<String> RESTRICTIONS = List.of("NoNewPrivs", "Seccomp", "Seccomp_filters");
     private static final String REMEDY = "; move the processes one by one";
 
@@ -30,7 +32,8 @@ public final class MemberChecks {
     /** Returns the real user and the groups of a process. */
     public static JobUser userOf(int pid) throws IOException {
         String status = status(pid);
-        return new JobUser(numbers(status, "Uid").getFirst(), numbers(status, "Gid").getFirst(), numbers(status, "Groups"));
+        return new JobUser(
+                numbers(status, "Uid").getFirst(), numbers(status, "Gid").getFirst(), numbers(status, "Groups"));
     }
 
     static String status(int pid) throws IOException {
@@ -39,8 +42,13 @@ public final class MemberChecks {
 
     /** Returns the numbers in a line of /proc/PID/status. */
     static List<Integer> numbers(String status, String key) {
-        return Arrays.stream(KernelText.value(status, key + ":").orElse("").replace('\t', ' ').split(" "))
-                .filter(word -> !word.isEmpty()).map(Integer::parseUnsignedInt).toList();
+        return Arrays.stream(KernelText.value(status, key + ":")
+                        .orElse("")
+                        .replace('\t', ' ')
+                        .split(" "))
+                .filter(word -> !word.isEmpty())
+                .map(Integer::parseUnsignedInt)
+                .toList();
     }
 
     static void check(int pid, JobScope scope, JobFindings findings) throws IOException {
@@ -53,8 +61,11 @@ public final class MemberChecks {
                     || !numbers(status, "Gid").equals(Collections.nCopies(4, user.gid()))
                     || !numbers(status, "Groups").equals(user.groups());
             // A process with no_new_privs may have rules of Landlock, which nobody can read.
-            if (RESTRICTIONS.stream().anyMatch(key -> !numbers(status, key).equals(List.of(0)) && !numbers(status, key).equals(numbers(model, key)))) {
-                findings.block(Obstacle.CONFINED, pid, "a new home cannot apply its seccomp filter or no_new_privs" + REMEDY);
+            if (RESTRICTIONS.stream()
+                    .anyMatch(key -> !numbers(status, key).equals(List.of(0))
+                            && !numbers(status, key).equals(numbers(model, key)))) {
+                findings.block(
+                        Obstacle.CONFINED, pid, "a new home cannot apply its seccomp filter or no_new_privs" + REMEDY);
             }
             if (Kernel.call(Nr.KCMP, pid, tid, KCMP_FILES, 0) > 0 || Kernel.call(Nr.KCMP, pid, tid, KCMP_FS, 0) > 0) {
                 findings.block(Obstacle.PROCESS, pid, "a thread has descriptors or a directory of its own" + REMEDY);
@@ -65,15 +76,20 @@ public final class MemberChecks {
         }
         for (String link : LINKS) {
             if (!Files.isSameFile(Path.of("/proc/" + pid, link), Path.of("/proc/" + scope.model(), link))) {
-                findings.block(Obstacle.CONFINED, pid, "it has its own root directory or namespaces, as in a container" + REMEDY);
+                findings.block(
+                        Obstacle.CONFINED,
+                        pid,
+                        "it has its own root directory or namespaces, as in a container" + REMEDY);
             }
         }
         String label = ProcFs.text(pid, "attr/current").orElse("");
-        if (!label.contains("unconfined") && !label.equals(ProcFs.text(scope.model(), "attr/current").orElse(""))) {
+        if (!label.contains("unconfined")
+                && !label.equals(ProcFs.text(scope.model(), "attr/current").orElse(""))) {
             findings.block(Obstacle.CONFINED, pid, "a new home cannot apply its label of SELinux or AppArmor" + REMEDY);
         }
         int parent = ProcFs.parent(pid).orElse(0);
-        if (IntStream.of(KCMP_VM, KCMP_FILES, KCMP_FS).anyMatch(part -> Kernel.call(Nr.KCMP, pid, parent, part, 0) == 0)) {
+        if (IntStream.of(KCMP_VM, KCMP_FILES, KCMP_FS)
+                .anyMatch(part -> Kernel.call(Nr.KCMP, pid, parent, part, 0) == 0)) {
             findings.block(Obstacle.BUSY, pid, "it shares its memory or descriptors with its parent; try again");
         }
     }

@@ -1,37 +1,38 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import java.util.Map;
-import java.util.Set;
-import org.fulcrum.runtime.linux.agent.FileCalls;
 import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
+import static org.fulcrum.runtime.abi.FileControl.KCMP_EPOLL_TFD;
+import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
+import static org.fulcrum.runtime.abi.OpenFlags.O_ASYNC;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFSOCK;
-import org.fulcrum.runtime.abi.Nr;
-import java.util.List;
-import org.fulcrum.runtime.platform.job.OpenFile;
-import org.fulcrum.runtime.platform.job.MemberFiles;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
-import static org.fulcrum.runtime.abi.FileControl.KCMP_EPOLL_TFD;
-import org.fulcrum.runtime.platform.job.FileLock;
 import java.util.HashMap;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
-import static org.fulcrum.runtime.abi.OpenFlags.O_ASYNC;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
-import org.fulcrum.runtime.platform.job.Obstacle;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
-
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.inventory.Description.Holder;
 import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
+import org.fulcrum.runtime.platform.job.FileLock;
+import org.fulcrum.runtime.platform.job.MemberFiles;
+import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.platform.job.OpenFile;
 
 /** Reads what is behind the open file descriptions of a job. */
 final class OpenFileStates {
     private static final int ITIMERSPEC_BYTES = 32;
-    private static final Set<String> PLAIN_DEVICES = Set.of("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom");
+    private static final Set<String> PLAIN_DEVICES =
+            Set.of("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom");
 
     private final JobScope scope;
     private final Outsiders outsiders;
@@ -73,11 +74,17 @@ final class OpenFileStates {
         int pid = file.first().pid();
         String text = "descriptor " + file.first().number() + " (" + file.link() + ") " + cause.getMessage();
         // A shell keeps copies of its streams under higher numbers.
-        boolean mayBeStream = file.isStandardStream() || PipeStates.isTerminal(file) || file.status().type() == S_IFIFO && !file.reads();
+        boolean mayBeStream = file.isStandardStream()
+                || PipeStates.isTerminal(file)
+                || file.status().type() == S_IFIFO && !file.reads();
         if (cause.kind() != Obstacle.OUTSIDER || !mayBeStream) {
-            findings.block(cause.kind(), pid, text + (cause.kind() == Obstacle.BUSY ? "; try again" : "; wait until the job has closed it"));
+            findings.block(
+                    cause.kind(),
+                    pid,
+                    text + (cause.kind() == Obstacle.BUSY ? "; try again" : "; wait until the job has closed it"));
         } else if (!file.writes() && !PipeStates.isTerminal(file) && FileCalls.number(file.fd(), FIONREAD) > 0) {
-            findings.block(Obstacle.STREAM, pid, text + ", and has unread input; give the job a file of its own as input");
+            findings.block(
+                    Obstacle.STREAM, pid, text + ", and has unread input; give the job a file of its own as input");
         } else if (scope.nohup()) {
             findings.warn(Obstacle.STREAM, pid, text + "; input ends, and output continues in " + scope.outputName());
         } else {
@@ -136,11 +143,16 @@ final class OpenFileStates {
         used.note(Use.WRITTEN, file.writes() || isLocked);
         used.note(Use.STREAM, file.isStandardStream() && !file.reads() && !isLocked);
         boolean outsidersMatter = isLocked || used.isDeleted() && file.writes();
-        used.note(Use.OUTSIDER, hasOtherWriter || outsidersMatter && !outsiders.holding(file.fd()).isEmpty());
+        used.note(
+                Use.OUTSIDER,
+                hasOtherWriter
+                        || outsidersMatter && !outsiders.holding(file.fd()).isEmpty());
         return new OpenFile.Regular(used.index(), file.first().info("pos", 10));
     }
 
-    /** Reads lines such as {@code lock: 1: POSIX ADVISORY WRITE 712 08:01:5391 0 EOF}. Returns whether there are any. */
+    /**
+     * Reads lines such as {@code lock: 1: POSIX ADVISORY WRITE 712 08:01:5391 0 EOF}. Returns whether there are any.
+     */
     private boolean readLocks(Description file) throws Unmovable {
         boolean any = false;
         for (Holder holder : file.holders()) {
@@ -149,11 +161,18 @@ final class OpenFileStates {
                     throw new Unmovable(Obstacle.DESCRIPTOR, "has a lease");
                 }
                 if (outsiders.shares(file) || outsiders.waitsForLock(words.get(5))) {
-                    throw new Unmovable(Obstacle.DESCRIPTOR, "has a lock that a process outside the job shares or waits for");
+                    throw new Unmovable(
+                            Obstacle.DESCRIPTOR, "has a lock that a process outside the job shares or waits for");
                 }
                 long start = Long.parseLong(words.get(6));
                 long length = words.get(7).equals("EOF") ? 0 : Long.parseLong(words.get(7)) - start + 1;
-                locksOf(holder.pid()).add(new FileLock(FileLock.Kind.valueOf(words.get(1)), holder.number(), words.get(3).equals("WRITE"), start, length));
+                locksOf(holder.pid())
+                        .add(new FileLock(
+                                FileLock.Kind.valueOf(words.get(1)),
+                                holder.number(),
+                                words.get(3).equals("WRITE"),
+                                start,
+                                length));
                 any = true;
             }
         }
@@ -166,12 +185,14 @@ final class OpenFileStates {
         }
         Holder holder = file.first();
         return switch (file.link()) {
-            case "anon_inode:[eventfd]" -> new OpenFile.EventCounter(holder.info("eventfd-count", 16), holder.info("eventfd-semaphore", 10) != 0);
+            case "anon_inode:[eventfd]" ->
+                new OpenFile.EventCounter(holder.info("eventfd-count", 16), holder.info("eventfd-semaphore", 10) != 0);
             case "anon_inode:[signalfd]" -> new OpenFile.SignalReader(holder.info("sigmask", 16));
             case "anon_inode:[timerfd]" -> {
                 ByteBuffer times = struct(ITIMERSPEC_BYTES);
                 RUNTIME.require("reading a timerfd", Nr.TIMERFD_GETTIME, file.fd(), times);
-                yield new OpenFile.TimerReader((int) holder.info("clockid", 10), head(times, ITIMERSPEC_BYTES), holder.info("ticks", 10));
+                yield new OpenFile.TimerReader(
+                        (int) holder.info("clockid", 10), head(times, ITIMERSPEC_BYTES), holder.info("ticks", 10));
             }
             case "anon_inode:[eventpoll]" -> eventPoll(file);
             default -> throw new Unmovable(Obstacle.DESCRIPTOR, "cannot be created on another node");
@@ -185,9 +206,22 @@ final class OpenFileStates {
             int watched = Integer.parseInt(words.getFirst());
             int earlier = entriesByNumber.merge(watched, 1, Integer::sum) - 1;
             Holder owner = file.holders().stream()
-                    .filter(h -> RUNTIME.call(Nr.KCMP, h.pid(), h.pid(), KCMP_EPOLL_TFD, watched, ints(h.number(), watched, earlier)) == 0)
-                    .findFirst().orElseThrow(() -> new Unmovable(Obstacle.BUSY, "watches a descriptor that is closed"));
-            watchesOf(owner.pid()).add(new MemberFiles.Watch(owner.number(), watched, Integer.parseUnsignedInt(words.get(2), 16), Long.parseUnsignedLong(words.get(4), 16)));
+                    .filter(h -> RUNTIME.call(
+                                    Nr.KCMP,
+                                    h.pid(),
+                                    h.pid(),
+                                    KCMP_EPOLL_TFD,
+                                    watched,
+                                    ints(h.number(), watched, earlier))
+                            == 0)
+                    .findFirst()
+                    .orElseThrow(() -> new Unmovable(Obstacle.BUSY, "watches a descriptor that is closed"));
+            watchesOf(owner.pid())
+                    .add(new MemberFiles.Watch(
+                            owner.number(),
+                            watched,
+                            Integer.parseUnsignedInt(words.get(2), 16),
+                            Long.parseUnsignedLong(words.get(4), 16)));
         }
         return new OpenFile.EventPoll();
     }

@@ -1,21 +1,20 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import org.fulcrum.runtime.platform.Vma;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
-import java.nio.file.Path;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import org.fulcrum.runtime.linux.proc.ProcFs;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-
 import org.fulcrum.runtime.linux.inventory.Description.Holder;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.platform.Vma;
+import org.jspecify.annotations.Nullable;
 
 /** The processes of this node outside a job, and their files. The runtime and its own children do not count. */
 final class Outsiders {
@@ -28,15 +27,21 @@ final class Outsiders {
         pids.addAll(ProcFs.numbersIn(Path.of("/proc")));
         Set<Integer> helpers = Set.copyOf(ProcFs.children(runtime));
         pids.removeIf(pid -> pid == runtime || members.contains(pid) || helpers.contains(pid));
-        pids.stream().flatMap(pid -> Holder.allOf(pid).stream())
-                .forEach(holder -> holdersByLink.computeIfAbsent(holder.link(), _ -> new ArrayList<>()).add(holder));
+        pids.stream()
+                .flatMap(pid -> Holder.allOf(pid).stream())
+                .forEach(holder -> holdersByLink
+                        .computeIfAbsent(holder.link(), _ -> new ArrayList<>())
+                        .add(holder));
     }
 
     /** Returns the descriptors of outsiders for the same file, pipe or socket as a descriptor of the runtime. */
     List<Holder> holding(int fd) {
         String key = FileStatus.of(fd).key();
         return named(new Holder((int) ProcessHandle.current().pid(), fd).link()).stream()
-                .filter(holder -> FileStatus.ofTarget(holder.path()).filter(s -> s.key().equals(key)).isPresent()).toList();
+                .filter(holder -> FileStatus.ofTarget(holder.path())
+                        .filter(s -> s.key().equals(key))
+                        .isPresent())
+                .toList();
     }
 
     List<Holder> named(String link) {
@@ -54,8 +59,10 @@ final class Outsiders {
     /** Returns whether an outsider also has a shared mapping of a file, and one of the two mappings is writable. */
     boolean sharesMemory(Vma mapping) {
         if (writableByMappedFile == null) {
-            writableByMappedFile = pids.stream().flatMap(pid -> ProcFs.text(pid, "maps").orElse("").lines())
-                    .filter(line -> line.charAt(line.indexOf(' ') + "rwxs".length()) == 's').map(ProcFs::parseMapping)
+            writableByMappedFile = pids.stream()
+                    .flatMap(pid -> ProcFs.text(pid, "maps").orElse("").lines())
+                    .filter(line -> line.charAt(line.indexOf(' ') + "rwxs".length()) == 's')
+                    .map(ProcFs::parseMapping)
                     .collect(Collectors.toMap(v -> v.device() + " " + v.inode(), Vma::writable, Boolean::logicalOr));
         }
         Boolean writable = writableByMappedFile.get(mapping.device() + " " + mapping.inode());
@@ -64,8 +71,11 @@ final class Outsiders {
 
     /** Returns whether an outsider waits for a lock on a file, which is named as in /proc/locks. */
     boolean waitsForLock(String file) {
-        return KernelFiles.read(Path.of("/proc/locks")).lines().filter(line -> line.contains("->"))
+        return KernelFiles.read(Path.of("/proc/locks"))
+                .lines()
+                .filter(line -> line.contains("->"))
                 .map(line -> List.of(line.split("\\s+")))
-                .anyMatch(words -> words.contains(file) && pids.contains(Integer.valueOf(words.get(words.indexOf(file) - 1))));
+                .anyMatch(words ->
+                        words.contains(file) && pids.contains(Integer.valueOf(words.get(words.indexOf(file) - 1))));
     }
 }

@@ -1,34 +1,35 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import static org.fulcrum.runtime.abi.PollEvents.POLLERR;
-import java.util.stream.Collectors;
-import java.util.Map;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
+import static org.fulcrum.runtime.abi.FileControl.F_GETPIPE_SZ;
+import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
+import static org.fulcrum.runtime.abi.FileControl.SPLICE_F_NONBLOCK;
 import static org.fulcrum.runtime.abi.FileControl.TCGETS;
 import static org.fulcrum.runtime.abi.FileControl.TIOCGPTN;
+import static org.fulcrum.runtime.abi.FileControl.TIOCGSID;
+import static org.fulcrum.runtime.abi.FileControl.TIOCGWINSZ;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.PollEvents.POLLERR;
+import static org.fulcrum.runtime.abi.PollEvents.POLLHUP;
+import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import static org.fulcrum.runtime.abi.PollEvents.POLLHUP;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
-import static org.fulcrum.runtime.abi.FileControl.SPLICE_F_NONBLOCK;
-import java.util.List;
-import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
-import static org.fulcrum.runtime.abi.FileControl.TIOCGSID;
-import org.fulcrum.runtime.platform.job.OpenFile;
-import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
-import static org.fulcrum.runtime.abi.FileControl.F_GETPIPE_SZ;
-import java.nio.ByteBuffer;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.sys.Kernel;
-import static org.fulcrum.runtime.abi.FileControl.TIOCGWINSZ;
-import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
 import org.fulcrum.runtime.platform.job.Obstacle;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import org.fulcrum.runtime.platform.job.OpenFile;
 
 /** Reads the pipes and pseudoterminals of a job, without taking bytes from them. */
 final class PipeStates {
@@ -44,8 +45,12 @@ final class PipeStates {
 
     PipeStates(List<Description> all, Outsiders outsiders) {
         this.outsiders = outsiders;
-        endsByPipe = all.stream().collect(Collectors.groupingBy(end -> end.status().key()));
-        masters = all.stream().filter(PipeStates::isMaster).map(PipeStates::terminalNumber).collect(Collectors.toSet());
+        endsByPipe =
+                all.stream().collect(Collectors.groupingBy(end -> end.status().key()));
+        masters = all.stream()
+                .filter(PipeStates::isMaster)
+                .map(PipeStates::terminalNumber)
+                .collect(Collectors.toSet());
     }
 
     OpenFile.PipeEnd pipe(Description end) throws Unmovable {
@@ -54,16 +59,18 @@ final class PipeStates {
         boolean hasBothEnds = reader.isPresent() && ends.stream().anyMatch(Description::writes);
         // poll(2) also finds an end whose process this node cannot see.
         boolean otherEndIsOpen = (FileCalls.events(end.fd()) & (POLLHUP | POLLERR)) == 0;
-        if (!hasBothEnds && otherEndIsOpen || !outsiders.holding(end.fd()).isEmpty()) {
+        boolean hasName = end.link().startsWith("/") && end.status().links() > 0;
+        boolean awaitsWriter = hasName && !hasBothEnds && otherEndIsOpen && end.reads();
+        if (!hasBothEnds && otherEndIsOpen && !awaitsWriter
+                || !outsiders.holding(end.fd()).isEmpty()) {
             throw Unmovable.shared();
         }
         if ((end.flags() & O_DIRECT) != 0) {
             throw new Unmovable(Obstacle.DESCRIPTOR, "is a pipe for packets");
         }
         int capacity = (int) Kernel.call(Nr.FCNTL, end.fd(), F_GETPIPE_SZ);
-        boolean hasName = end.link().startsWith("/") && end.status().links() > 0;
         byte[] queued = reader.equals(Optional.of(end)) ? queued(end.fd(), capacity) : new byte[0];
-        return new OpenFile.PipeEnd(end.status().key(), hasName ? end.link() : "", capacity, queued);
+        return new OpenFile.PipeEnd(end.status().key(), hasName ? end.link() : "", capacity, queued, awaitsWriter);
     }
 
     private static byte[] queued(int pipe, int capacity) throws Unmovable {
@@ -88,7 +95,9 @@ final class PipeStates {
 
     /** Returns whether a device is a terminal, also after its hangup. */
     static boolean isTerminal(Description device) {
-        return isMaster(device) || device.status().major() == SLAVE_MAJOR || device.link().matches("/dev/(tty.*|console)");
+        return isMaster(device)
+                || device.status().major() == SLAVE_MAJOR
+                || device.link().matches("/dev/(tty.*|console)");
     }
 
     private static boolean isMaster(Description end) {
@@ -96,13 +105,17 @@ final class PipeStates {
     }
 
     private static int terminalNumber(Description end) {
-        return isMaster(end) ? FileCalls.number(end.fd(), TIOCGPTN) : end.status().minor();
+        return isMaster(end)
+                ? FileCalls.number(end.fd(), TIOCGPTN)
+                : end.status().minor();
     }
 
     OpenFile.TerminalEnd terminal(Description end) throws Unmovable {
         int number = terminalNumber(end);
         boolean hasMaster = isMaster(end) || end.status().major() == SLAVE_MAJOR && masters.contains(number);
-        if (!hasMaster || outsiders.shares(end) || !outsiders.named("/dev/pts/" + number).isEmpty()) {
+        if (!hasMaster
+                || outsiders.shares(end)
+                || !outsiders.named("/dev/pts/" + number).isEmpty()) {
             throw Unmovable.shared();
         }
         if (isMaster(end) && FileCalls.number(end.fd(), TIOCGSID) != 0) {

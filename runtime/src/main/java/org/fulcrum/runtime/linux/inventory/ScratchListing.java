@@ -1,24 +1,25 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import java.util.Map;
-import java.util.Optional;
-import java.util.HashSet;
-import java.util.Set;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import org.fulcrum.runtime.linux.agent.FileStatus;
-import java.util.concurrent.TimeUnit;
-import org.fulcrum.runtime.abi.Nr;
 import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
-import java.util.List;
-import java.util.Objects;
-import java.util.ArrayList;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
-import java.util.HashMap;
-import org.fulcrum.runtime.platform.job.ScratchEntry;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /** The entries of scratch directories that belong to a job. They are read with the rights of the job's user. */
 public final class ScratchListing {
@@ -66,11 +67,13 @@ public final class ScratchListing {
     private void addEntries(String directory, String place, long device, boolean takesAll, int depth) {
         for (String child : agent.list(place)) {
             if (++visited > MAX_ENTRIES || depth > MAX_DEPTH) {
-                throw new IllegalStateException("the scratch directories have more than " + MAX_ENTRIES + " entries or " + MAX_DEPTH + " levels");
+                throw new IllegalStateException("the scratch directories have more than " + MAX_ENTRIES + " entries or "
+                        + MAX_DEPTH + " levels");
             }
             String name = child.substring(place.length());
             FileStatus.of(agent, child)
-                    .filter(status -> status.type() != S_IFDIR || status.device() == device && !name.startsWith("/" + PRIVATE_PREFIX))
+                    .filter(status -> status.type() != S_IFDIR
+                            || status.device() == device && !name.startsWith("/" + PRIVATE_PREFIX))
                     .ifPresent(status -> addEntry(directory + name, child, status, takesAll, depth));
         }
     }

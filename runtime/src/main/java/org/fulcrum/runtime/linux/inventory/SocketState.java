@@ -1,28 +1,29 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import java.util.Map;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
-import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
-import static org.fulcrum.runtime.abi.SocketFlags.TCP_INFO;
-import static org.fulcrum.runtime.abi.SocketFlags.NETLINK_SOCK_DIAG;
-import org.fulcrum.runtime.abi.Nr;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
-import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
-import java.net.InetAddress;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DIAG_BY_FAMILY;
-import java.util.Arrays;
-import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.net.UnknownHostException;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
+import static org.fulcrum.runtime.abi.SocketFlags.NETLINK_SOCK_DIAG;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DIAG_BY_FAMILY;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_FIN_WAIT2;
-import org.fulcrum.runtime.platform.job.Obstacle;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_INFO;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.platform.job.Obstacle;
 
 /**
  * The state of a socket of this runtime's network namespace.
@@ -47,13 +48,25 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
     static SocketState ofUnix(long inode) throws Unmovable {
         ByteBuffer answer = struct(ANSWER_BYTES);
         try (DescriptorPool pool = new DescriptorPool()) {
-            int link = pool.add(RUNTIME.require("sock_diag", Nr.SOCKET, AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
-            ByteBuffer request = ints(REQUEST_BYTES, SOCK_DIAG_BY_FAMILY | 1 << 16, 0, 0, AF_UNIX, -1, (int) inode, SHOW_PEER_AND_QUEUES, -1, -1);
+            int link = pool.add(
+                    RUNTIME.require("sock_diag", Nr.SOCKET, AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
+            ByteBuffer request = ints(
+                    REQUEST_BYTES,
+                    SOCK_DIAG_BY_FAMILY | 1 << 16,
+                    0,
+                    0,
+                    AF_UNIX,
+                    -1,
+                    (int) inode,
+                    SHOW_PEER_AND_QUEUES,
+                    -1,
+                    -1);
             RUNTIME.require("sock_diag", Nr.WRITE, link, request, REQUEST_BYTES);
             RUNTIME.require("sock_diag", Nr.READ, link, answer, ANSWER_BYTES);
         }
         if (answer.getShort(4) != SOCK_DIAG_BY_FAMILY) {
-            throw new Unmovable(Obstacle.OUTSIDER, "belongs to another network namespace, or the kernel lacks unix_diag");
+            throw new Unmovable(
+                    Obstacle.OUTSIDER, "belongs to another network namespace, or the kernel lacks unix_diag");
         }
         Map<Integer, Integer> places = new HashMap<>();
         for (int at = FIRST_ATTRIBUTE; at < answer.getInt(0); at += (answer.getChar(at) + 3) & ~3) {
@@ -62,8 +75,13 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
         int zeros = ANSWER_BYTES - Long.BYTES;
         int peer = answer.getInt(places.getOrDefault(PEER, zeros));
         int queues = places.getOrDefault(QUEUES, zeros);
-        return new SocketState(answer.get(18), Long.toString(inode), peer == 0 ? "" : Integer.toUnsignedString(peer),
-                answer.get(places.getOrDefault(SHUTDOWN, zeros)), answer.getInt(queues), answer.getInt(queues + 4));
+        return new SocketState(
+                answer.get(18),
+                Long.toString(inode),
+                peer == 0 ? "" : Integer.toUnsignedString(peer),
+                answer.get(places.getOrDefault(SHUTDOWN, zeros)),
+                answer.getInt(queues),
+                answer.getInt(queues + 4));
     }
 
     static SocketState ofTcp(int fd) {
@@ -72,7 +90,13 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
         String own = endpoint(address(fd, Nr.GETSOCKNAME));
         String other = endpoint(address(fd, Nr.GETPEERNAME));
         int state = info.get(0);
-        return new SocketState(state, own + " to " + other, other + " to " + own, state == TCP_FIN_WAIT2 ? WRITING : 0, info.getInt(24), info.getInt(28));
+        return new SocketState(
+                state,
+                own + " to " + other,
+                other + " to " + own,
+                state == TCP_FIN_WAIT2 ? WRITING : 0,
+                info.getInt(24),
+                info.getInt(28));
     }
 
     /** Returns the struct sockaddr of getsockname(2) or getpeername(2); empty if there is none. */
@@ -87,13 +111,17 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
     /** Returns the host of an address of IPv4 or IPv6. */
     static InetAddress host(byte[] address) {
         try {
-            return InetAddress.getByAddress(address[0] == AF_INET ? Arrays.copyOfRange(address, 4, 8) : Arrays.copyOfRange(address, 8, 24));
+            return InetAddress.getByAddress(
+                    address[0] == AF_INET ? Arrays.copyOfRange(address, 4, 8) : Arrays.copyOfRange(address, 8, 24));
         } catch (UnknownHostException wrongLength) {
             throw new IllegalArgumentException(wrongLength);
         }
     }
 
     private static String endpoint(byte[] address) {
-        return address.length == 0 ? "" : host(address).getHostAddress() + ":" + (int) ByteBuffer.wrap(address).getChar(2);
+        return address.length == 0
+                ? ""
+                : host(address).getHostAddress() + ":"
+                        + (int) ByteBuffer.wrap(address).getChar(2);
     }
 }

@@ -1,61 +1,72 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import java.util.Map;
-import org.fulcrum.runtime.platform.job.Obstacle;
-import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_IPV6;
-import static org.fulcrum.runtime.abi.SocketFlags.IPV6_V6ONLY;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
-import java.util.HashSet;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_LINGER;
-import static org.fulcrum.runtime.abi.SocketFlags.TCP_LISTEN;
-import java.util.Set;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFSOCK;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEADDR;
-import java.util.concurrent.TimeUnit;
-import org.fulcrum.runtime.abi.Nr;
-import static org.fulcrum.runtime.abi.SocketFlags.TCP_ESTABLISHED;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
-import java.util.List;
-import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_PASSCRED;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_IPV6;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
+import static org.fulcrum.runtime.abi.SocketFlags.IPV6_V6ONLY;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_PEEK;
 import static org.fulcrum.runtime.abi.SocketFlags.SIOCOUTQ;
-import org.fulcrum.runtime.platform.job.OpenFile;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_KEEPALIVE;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_LINGER;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_PASSCRED;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_PROTOCOL;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVLOWAT;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEADDR;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEPORT;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE;
-import org.fulcrum.runtime.linux.sys.Descriptors;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE_WAIT;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_ESTABLISHED;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_FIN_WAIT2;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_LISTEN;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_NODELAY;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFSOCK;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_PEEK;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEPORT;
-import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE_WAIT;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_KEEPALIVE;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
-import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
-import static org.fulcrum.runtime.abi.SocketFlags.TCP_FIN_WAIT2;
-import static org.fulcrum.runtime.abi.SocketFlags.TCP_NODELAY;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
-import org.fulcrum.runtime.linux.agent.SystemCalls;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVLOWAT;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.SystemCalls;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.platform.job.OpenFile;
 
 /** Reads the sockets of a job, without taking bytes from them. */
 final class SocketStates {
     private static final int OPTION_BYTES = 16;
     private static final int BOTH_DIRECTIONS = 3;
     private static final Map<Integer, List<Integer>> OPTIONS_BY_LEVEL = Map.of(
-            SOL_SOCKET, List.of(SO_REUSEADDR, SO_REUSEPORT, SO_KEEPALIVE, SO_LINGER, SO_PASSCRED, SO_RCVLOWAT, SO_RCVTIMEO, SO_SNDTIMEO, SO_SNDBUF),
+            SOL_SOCKET,
+                    List.of(
+                            SO_REUSEADDR,
+                            SO_REUSEPORT,
+                            SO_KEEPALIVE,
+                            SO_LINGER,
+                            SO_PASSCRED,
+                            SO_RCVLOWAT,
+                            SO_RCVTIMEO,
+                            SO_SNDTIMEO,
+                            SO_SNDBUF),
             IPPROTO_TCP, List.of(TCP_NODELAY),
             IPPROTO_IPV6, List.of(IPV6_V6ONLY));
 
@@ -71,12 +82,17 @@ final class SocketStates {
         this.outsiders = outsiders;
         this.scratchDirectories = scratchDirectories;
         this.findings = findings;
-        all.stream().filter(socket -> socket.status().type() == S_IFSOCK)
-                .forEach(socket -> keys.add(isTcp(socket) ? SocketState.ofTcp(socket.fd()).key() : Long.toString(socket.status().inode())));
+        all.stream()
+                .filter(socket -> socket.status().type() == S_IFSOCK)
+                .forEach(socket -> keys.add(
+                        isTcp(socket)
+                                ? SocketState.ofTcp(socket.fd()).key()
+                                : Long.toString(socket.status().inode())));
     }
 
     private static boolean isTcp(Description socket) {
-        return Descriptors.option(socket.fd(), SO_PROTOCOL) == IPPROTO_TCP && Descriptors.option(socket.fd(), SO_TYPE) == SOCK_STREAM;
+        return Descriptors.option(socket.fd(), SO_PROTOCOL) == IPPROTO_TCP
+                && Descriptors.option(socket.fd(), SO_TYPE) == SOCK_STREAM;
     }
 
     OpenFile.Content read(Description socket) throws Unmovable {
@@ -100,12 +116,15 @@ final class SocketStates {
         }
         String ownPath = path(socket, Nr.GETSOCKNAME);
         if (state.state() != TCP_ESTABLISHED && state.peer().isEmpty()) {
-            if (!ownPath.isEmpty() && scratchDirectories.stream().noneMatch(scratch -> FileCalls.isIn(ownPath, scratch))) {
-                throw new Unmovable(Obstacle.DESCRIPTOR, "is bound to " + ownPath + ", outside the scratch directories");
+            if (!ownPath.isEmpty()
+                    && scratchDirectories.stream().noneMatch(scratch -> FileCalls.isIn(ownPath, scratch))) {
+                throw new Unmovable(
+                        Obstacle.DESCRIPTOR, "is bound to " + ownPath + ", outside the scratch directories");
             }
             return unconnected(socket, state);
         }
-        if (Descriptors.option(socket.fd(), SO_TYPE) == SOCK_DGRAM && SocketState.address(socket.fd(), Nr.GETSOCKNAME).length > 0) {
+        if (Descriptors.option(socket.fd(), SO_TYPE) == SOCK_DGRAM
+                && SocketState.address(socket.fd(), Nr.GETSOCKNAME).length > 0) {
             throw new Unmovable(Obstacle.DESCRIPTOR, "is a named socket for datagrams, which is in use");
         }
         if (state.peer().isEmpty() && state.shutdown() != BOTH_DIRECTIONS) {
@@ -113,7 +132,9 @@ final class SocketStates {
         }
         String peerPath = path(socket, Nr.GETPEERNAME);
         if (!state.peer().isEmpty() && !keys.contains(state.peer()) && !peerPath.equals(USER_DIRECTORY)) {
-            throw new Unmovable(Obstacle.OUTSIDER, "is connected to " + (peerPath.isEmpty() ? "a process" : peerPath) + " outside the job");
+            throw new Unmovable(
+                    Obstacle.OUTSIDER,
+                    "is connected to " + (peerPath.isEmpty() ? "a process" : peerPath) + " outside the job");
         }
         return end(socket, state);
     }
@@ -129,16 +150,22 @@ final class SocketStates {
         if (state.state() == TCP_LISTEN || state.state() == TCP_CLOSE) {
             byte[] address = SocketState.address(socket.fd(), Nr.GETSOCKNAME);
             if (address.length > 0 && SocketState.host(address).isAnyLocalAddress()) {
-                findings.warn(Obstacle.DESCRIPTOR, socket.first().pid(), "a port is open on all addresses; later connections need the address of the new home");
+                findings.warn(
+                        Obstacle.DESCRIPTOR,
+                        socket.first().pid(),
+                        "a port is open on all addresses; later connections need the address of the new home");
             } else if (address.length > 0 && !SocketState.host(address).isLoopbackAddress()) {
-                throw new Unmovable(Obstacle.DESCRIPTOR, "is bound to " + SocketState.host(address).getHostAddress() + ", an address of this node");
+                throw new Unmovable(
+                        Obstacle.DESCRIPTOR,
+                        "is bound to " + SocketState.host(address).getHostAddress() + ", an address of this node");
             }
             return unconnected(socket, state);
         }
         if (!keys.contains(state.peer())) {
             throw new Unmovable(Obstacle.OUTSIDER, "is a connection from " + state.key() + ", outside the job");
         }
-        boolean isSteady = List.of(TCP_ESTABLISHED, TCP_FIN_WAIT2, TCP_CLOSE_WAIT).contains(state.state());
+        boolean isSteady =
+                List.of(TCP_ESTABLISHED, TCP_FIN_WAIT2, TCP_CLOSE_WAIT).contains(state.state());
         if (!isSteady || !isAcknowledged(socket.fd())) {
             throw new Unmovable(Obstacle.BUSY, "has bytes that its peer has not received yet");
         }
@@ -162,7 +189,8 @@ final class SocketStates {
         if (listens && state.waiting() > 0) {
             throw new Unmovable(Obstacle.BUSY, "has connections that are not accepted yet");
         }
-        return new OpenFile.Unconnected(kind(socket.fd()), SocketState.address(socket.fd(), Nr.GETSOCKNAME), listens ? state.backlog() : -1);
+        return new OpenFile.Unconnected(
+                kind(socket.fd()), SocketState.address(socket.fd(), Nr.GETSOCKNAME), listens ? state.backlog() : -1);
     }
 
     private static OpenFile.Content end(Description socket, SocketState state) throws Unmovable {
@@ -171,7 +199,8 @@ final class SocketStates {
         if (bytes > 0 && RUNTIME.call(Nr.RECVFROM, socket.fd(), queued, bytes, MSG_PEEK | MSG_DONTWAIT) != bytes) {
             throw new Unmovable(Obstacle.BUSY, "has bytes that cannot be copied");
         }
-        return new OpenFile.SocketEnd(kind(socket.fd()), state.key(), state.peer(), head(queued, bytes), state.shutdown());
+        return new OpenFile.SocketEnd(
+                kind(socket.fd()), state.key(), state.peer(), head(queued, bytes), state.shutdown());
     }
 
     private static OpenFile.SocketKind kind(int fd) {

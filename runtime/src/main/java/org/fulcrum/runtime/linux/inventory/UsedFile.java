@@ -1,10 +1,11 @@
 package org.fulcrum.runtime.linux.inventory;
 
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+
+import java.util.EnumSet;
 import java.util.Set;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
-import java.util.EnumSet;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 /** A file or directory that a job has open or mapped. */
 public final class UsedFile {
@@ -37,15 +38,23 @@ public final class UsedFile {
         link = FileCalls.link(RUNTIME, "/proc/self/fd/" + fd);
     }
 
-    public int index() { return index; }
+    public int index() {
+        return index;
+    }
 
     /** Returns one of the processes that use the file. */
-    public int pid() { return pid; }
+    public int pid() {
+        return pid;
+    }
 
     /** Returns a descriptor of the runtime, perhaps with O_PATH. */
-    public int fd() { return fd; }
+    public int fd() {
+        return fd;
+    }
 
-    public FileStatus status() { return status; }
+    public FileStatus status() {
+        return status;
+    }
 
     /** Returns the path under which the file was opened. */
     public String path() {

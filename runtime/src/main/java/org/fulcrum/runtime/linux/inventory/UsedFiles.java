@@ -1,24 +1,24 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import org.fulcrum.runtime.platform.Vma;
-import java.io.IOException;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
-import java.util.Map;
-import java.util.Optional;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import org.fulcrum.runtime.linux.agent.FileStatus;
-import org.fulcrum.runtime.abi.Nr;
-import java.util.List;
-import java.util.LinkedHashMap;
-import org.fulcrum.runtime.platform.job.MemberFiles;
-import java.util.stream.Stream;
-import java.util.HashMap;
 import static org.fulcrum.runtime.abi.OpenFlags.O_PATH_CLOEXEC;
-import org.fulcrum.runtime.platform.job.Obstacle;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.platform.Vma;
+import org.fulcrum.runtime.platform.job.MemberFiles;
+import org.fulcrum.runtime.platform.job.Obstacle;
 
 /** Numbers the files of a job. All descriptors and mappings of one inode get one number. */
 final class UsedFiles {
@@ -64,9 +64,15 @@ final class UsedFiles {
                 file.note(Use.OPEN, v.shared());
                 file.note(Use.WRITTEN, writable);
                 if (writable && !v.javaCounters() && outsiders.sharesMemory(v)) {
-                    findings.block(Obstacle.OUTSIDER, pid, "a process outside the job maps " + v.path() + " too; start both with one `fulcrum run`");
+                    findings.block(
+                            Obstacle.OUTSIDER,
+                            pid,
+                            "a process outside the job maps " + v.path() + " too; start both with one `fulcrum run`");
                 }
-                mapped.merge(key, new MemberFiles.Mapped(v.device(), v.inode(), file.index(), writable), (a, b) -> a.writable() ? a : b);
+                mapped.merge(
+                        key,
+                        new MemberFiles.Mapped(v.device(), v.inode(), file.index(), writable),
+                        (a, b) -> a.writable() ? a : b);
                 boolean isMemory = v.sharedMemory() || v.path().startsWith("/dev/shm/");
                 file.note(Use.OUTSIDER, v.shared() && !writable && isMemory && outsiders.sharesMemory(v));
             }
@@ -83,8 +89,10 @@ final class UsedFiles {
             return Optional.of("io_uring cannot move; start Julia and Node.js with UV_USE_IO_URING=0");
         }
         boolean isDevice = path.startsWith("/dev/") && !path.startsWith("/dev/shm/") && !path.startsWith("/dev/zero");
-        boolean isOfKernel = Stream.of("/SYSV", "/anon_hugepage", "/[aio]", "/secretmem", "anon_inode:", "socket:").anyMatch(path::startsWith);
+        boolean isOfKernel = Stream.of("/SYSV", "/anon_hugepage", "/[aio]", "/secretmem", "anon_inode:", "socket:")
+                .anyMatch(path::startsWith);
         return isDevice || isOfKernel
-                ? Optional.of("the mapping of " + path + " cannot move; wait until the job has removed it") : Optional.empty();
+                ? Optional.of("the mapping of " + path + " cannot move; wait until the job has removed it")
+                : Optional.empty();
     }
 }

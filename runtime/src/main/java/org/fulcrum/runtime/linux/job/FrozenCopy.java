@@ -1,37 +1,38 @@
 package org.fulcrum.runtime.linux.job;
 
-import org.fulcrum.runtime.linux.trace.Tracer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.fulcrum.runtime.platform.ProcessImage;
-import java.io.IOException;
+import static org.fulcrum.runtime.abi.FileControl.F_OFD_SETLK;
+import static org.fulcrum.runtime.abi.FileControl.F_RDLCK;
+import static org.fulcrum.runtime.abi.FileControl.F_SETLK;
+import static org.fulcrum.runtime.abi.FileControl.F_UNLCK;
 import static org.fulcrum.runtime.abi.FileControl.F_WRLCK;
-import org.fulcrum.runtime.wire.ImageCodec;
+import static org.fulcrum.runtime.abi.FileControl.LOCK_EX;
 import static org.fulcrum.runtime.abi.FileControl.LOCK_NB;
 import static org.fulcrum.runtime.abi.FileControl.LOCK_SH;
-import org.fulcrum.runtime.linux.trace.Ptrace;
-import org.fulcrum.runtime.linux.deputy.HomeProcess;
-import static org.fulcrum.runtime.abi.FileControl.F_RDLCK;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import org.fulcrum.runtime.linux.proc.ProcFs;
+import static org.fulcrum.runtime.abi.FileControl.LOCK_UN;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.Nr;
-import java.util.List;
-import static org.fulcrum.runtime.abi.FileControl.LOCK_EX;
-import java.util.function.Consumer;
-import static org.fulcrum.runtime.abi.FileControl.F_OFD_SETLK;
-import static org.fulcrum.runtime.abi.FileControl.F_UNLCK;
-import org.fulcrum.runtime.linux.sys.KernelException;
-import java.util.stream.Stream;
-import org.fulcrum.runtime.platform.job.FileLock;
-import java.nio.file.StandardCopyOption;
-import java.io.UncheckedIOException;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.FileControl.LOCK_UN;
-import java.nio.file.NoSuchFileException;
-import static org.fulcrum.runtime.abi.FileControl.F_SETLK;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.trace.Ptrace;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.linux.trace.Tracer;
+import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.job.FileLock;
+import org.fulcrum.runtime.wire.ImageCodec;
 
 /**
  * The processes of a job that wait in their waiting loops, untraced. A directory has one file per process, with the
@@ -76,8 +77,11 @@ public record FrozenCopy(Path directory) {
 
     /** Returns the processes that have not resumed, including those that were killed. */
     public List<ProcessId> processes() throws IOException {
-        return files().stream().map(file -> String.valueOf(file.getFileName()).split("-", -1)).filter(words -> words.length == 2)
-                .map(words -> new ProcessId(Integer.parseInt(words[0]), Long.parseLong(words[1]))).toList();
+        return files().stream()
+                .map(file -> String.valueOf(file.getFileName()).split("-", -1))
+                .filter(words -> words.length == 2)
+                .map(words -> new ProcessId(Integer.parseInt(words[0]), Long.parseLong(words[1])))
+                .toList();
     }
 
     private List<Path> files() throws IOException {
@@ -133,7 +137,11 @@ public record FrozenCopy(Path directory) {
             calls.require(action, Nr.FLOCK, lock.descriptor(), takes ? type | LOCK_NB : LOCK_UN);
         } else {
             int type = lock.exclusive() ? F_WRLCK : F_RDLCK;
-            calls.require(action, Nr.FCNTL, lock.descriptor(), lock.kind() == FileLock.Kind.POSIX ? F_SETLK : F_OFD_SETLK,
+            calls.require(
+                    action,
+                    Nr.FCNTL,
+                    lock.descriptor(),
+                    lock.kind() == FileLock.Kind.POSIX ? F_SETLK : F_OFD_SETLK,
                     FileCalls.lock(takes ? type : F_UNLCK, lock.start(), lock.length()));
         }
     }

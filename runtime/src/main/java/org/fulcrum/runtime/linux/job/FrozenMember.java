@@ -1,23 +1,23 @@
 package org.fulcrum.runtime.linux.job;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.memory.PageRound;
+import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.pages.PageScan;
 import org.fulcrum.runtime.linux.state.ThreadTimers;
-import org.fulcrum.runtime.platform.ProcessImage;
-import java.io.IOException;
-import java.util.Map;
-import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.state.UsageReader;
-import org.fulcrum.runtime.linux.deputy.HomeProcess;
-import org.fulcrum.runtime.platform.PageRuns;
-import org.fulcrum.runtime.platform.MemoryPeaks;
-import java.util.List;
-import org.fulcrum.runtime.platform.job.MemberFiles;
-import java.util.ArrayList;
-import org.fulcrum.runtime.linux.net.StreamSocket;
-import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.platform.job.MemberSettings;
+import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.MemoryPeaks;
+import org.fulcrum.runtime.platform.PageRuns;
+import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
+import org.fulcrum.runtime.platform.job.MemberFiles;
+import org.fulcrum.runtime.platform.job.MemberSettings;
 import org.jspecify.annotations.Nullable;
 
 /** A process of a job at its old home, from its freeze until its pages are sent. */
@@ -46,9 +46,14 @@ public final class FrozenMember {
         captured = read;
         ProcessImage image = frozen.call(process -> read.withOpenMemory(List.of())
                 .withTimers(new ThreadTimers(process).readAll())
-                .withSignalsAndThreads(pending(process, 0), read.threads().stream().map(t -> t.withPending(pending(process, t.tid()))).toList()));
+                .withSignalsAndThreads(
+                        pending(process, 0),
+                        read.threads().stream()
+                                .map(t -> t.withPending(pending(process, t.tid())))
+                                .toList()));
         PageRuns pages = PageScan.changedPages(pid, files.withFileNumbers(image.mappings()), Map.of());
-        ProcessUsage usage = frozen.usage().withPeaks(peaks).plus(frozen.usedAway(image).orElse(ProcessUsage.NONE));
+        ProcessUsage usage =
+                frozen.usage().withPeaks(peaks).plus(frozen.usedAway(image).orElse(ProcessUsage.NONE));
         return new CapturedProcess(image, pages, List.of(), usage);
     }
 

@@ -1,37 +1,38 @@
 package org.fulcrum.runtime.linux.job;
 
-import static org.fulcrum.runtime.abi.Prctl.PR_GET_SECUREBITS;
-import static org.fulcrum.runtime.abi.Prctl.PR_GET_DUMPABLE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.Prctl.CAP_CHECKPOINT_RESTORE;
+import static org.fulcrum.runtime.abi.Prctl.LINUX_CAPABILITY_VERSION_3;
+import static org.fulcrum.runtime.abi.Prctl.PR_CAPBSET_DROP;
+import static org.fulcrum.runtime.abi.Prctl.PR_GET_CHILD_SUBREAPER;
+import static org.fulcrum.runtime.abi.Prctl.PR_GET_DUMPABLE;
+import static org.fulcrum.runtime.abi.Prctl.PR_GET_PDEATHSIG;
+import static org.fulcrum.runtime.abi.Prctl.PR_GET_SECUREBITS;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_CHILD_SUBREAPER;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_DUMPABLE;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_KEEPCAPS;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_NAME;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_PDEATHSIG;
 import static org.fulcrum.runtime.abi.Prctl.PR_TIMER_CREATE_RESTORE_IDS;
-import static org.fulcrum.runtime.abi.Prctl.PR_GET_PDEATHSIG;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.abi.Nr;
-import static org.fulcrum.runtime.abi.Prctl.PR_CAPBSET_DROP;
-import org.fulcrum.runtime.platform.job.JobUser;
-import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
-import java.util.List;
-import java.util.BitSet;
-import static org.fulcrum.runtime.abi.Prctl.PR_GET_CHILD_SUBREAPER;
-import org.fulcrum.runtime.linux.trace.Injection;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import static org.fulcrum.runtime.abi.Prctl.PR_SET_NAME;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import static org.fulcrum.runtime.abi.Prctl.PR_SET_CHILD_SUBREAPER;
-import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.platform.job.MemberSettings;
-import static org.fulcrum.runtime.abi.Prctl.LINUX_CAPABILITY_VERSION_3;
-import org.fulcrum.runtime.linux.agent.SystemCalls;
-import org.fulcrum.runtime.linux.state.ResourceLimits;
-import static org.fulcrum.runtime.abi.Prctl.PR_SET_KEEPCAPS;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.SystemCalls;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.linux.trace.Injection;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.platform.job.JobUser;
+import org.fulcrum.runtime.platform.job.MemberSettings;
 
 /** Reads and sets the {@link MemberSettings} of a process. */
 final class MemberSettingsCalls {
@@ -49,18 +50,25 @@ final class MemberSettingsCalls {
         }
         ByteBuffer timer = struct(ITIMERVAL_BYTES);
         calls.require("getitimer", Nr.GETITIMER, 0, timer);
-        return new MemberSettings(Integer.parseInt(ProcFs.status(pid, "Umask").orElseThrow(), 8),
+        return new MemberSettings(
+                Integer.parseInt(ProcFs.status(pid, "Umask").orElseThrow(), 8),
                 calls.call(Nr.PERSONALITY, CURRENT_PERSONALITY),
                 Integer.parseInt(ProcFs.text(pid, "oom_score_adj").orElseThrow().strip()),
-                calls.call(Nr.PRCTL, PR_GET_DUMPABLE) == 1, option(calls, PR_GET_CHILD_SUBREAPER) != 0,
-                ResourceLimits.all(pid), head(timer, ITIMERVAL_BYTES), ProcFs.statusMask(pid, "CapBnd"),
+                calls.call(Nr.PRCTL, PR_GET_DUMPABLE) == 1,
+                option(calls, PR_GET_CHILD_SUBREAPER) != 0,
+                ResourceLimits.all(pid),
+                head(timer, ITIMERVAL_BYTES),
+                ProcFs.statusMask(pid, "CapBnd"),
                 process.threads().stream().map(tid -> readThread(process, tid)).toList());
     }
 
     private static MemberSettings.OfThread readThread(TracedProcess process, int tid) {
         String line = ProcFs.text(process.hostTid(tid), "comm").orElseThrow();
-        return new MemberSettings.OfThread(tid, line.substring(0, line.length() - 1),
-                option(SystemCalls.in(process, tid), PR_GET_PDEATHSIG), capabilitiesOf(process.hostTid(tid)));
+        return new MemberSettings.OfThread(
+                tid,
+                line.substring(0, line.length() - 1),
+                option(SystemCalls.in(process, tid), PR_GET_PDEATHSIG),
+                capabilitiesOf(process.hostTid(tid)));
     }
 
     private static byte[] capabilitiesOf(int localTid) {
@@ -75,22 +83,28 @@ final class MemberSettingsCalls {
         return value.getInt(0);
     }
 
-    /** Applies the settings that need root, and makes the agent a process of the user that can still choose thread ids. */
+    /**
+     * Applies the settings that need root, and makes the agent a process of the user that can still choose thread ids.
+     */
     static void prepare(Agent agent, MemberSettings settings, JobUser user) {
         agent.call(Nr.UMASK, settings.umask());
         long adjustment = agent.call(Nr.OPEN, "/proc/self/oom_score_adj", O_WRONLY);
         String value = Integer.toString(settings.oomAdjustment());
         agent.call(Nr.WRITE, adjustment, value, value.length());
         List<Long> own = ResourceLimits.all(agent.localPid());
-        for (int resource = 0; 2 * resource < Math.min(own.size(), settings.limits().size()); resource++) {
+        for (int resource = 0;
+                2 * resource < Math.min(own.size(), settings.limits().size());
+                resource++) {
             long available = own.get(2 * resource + 1);
             long wanted = settings.limits().get(2 * resource + 1);
-            if (Long.compareUnsigned(wanted, available) <= 0 || agent.call(Nr.SETRLIMIT, resource, longs(wanted, wanted)) != 0) {
+            if (Long.compareUnsigned(wanted, available) <= 0
+                    || agent.call(Nr.SETRLIMIT, resource, longs(wanted, wanted)) != 0) {
                 agent.call(Nr.SETRLIMIT, resource, longs(available, available));
             }
         }
         long surplus = ProcFs.statusMask(agent.localPid(), "CapBnd") & ~settings.boundingCapabilities();
-        BitSet.valueOf(new long[] {surplus}).stream().forEach(bit -> agent.require("PR_CAPBSET_DROP", Nr.PRCTL, PR_CAPBSET_DROP, bit));
+        BitSet.valueOf(new long[] {surplus}).stream()
+                .forEach(bit -> agent.require("PR_CAPBSET_DROP", Nr.PRCTL, PR_CAPBSET_DROP, bit));
         agent.require("PR_SET_KEEPCAPS", Nr.PRCTL, PR_SET_KEEPCAPS, 1);
         agent.become(user);
         agent.require("PR_SET_KEEPCAPS", Nr.PRCTL, PR_SET_KEEPCAPS, 0);

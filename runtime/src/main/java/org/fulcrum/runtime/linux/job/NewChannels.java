@@ -1,46 +1,47 @@
 package org.fulcrum.runtime.linux.job;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
-import java.nio.ByteOrder;
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import java.util.Map;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
+import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
+import static org.fulcrum.runtime.abi.FileControl.TCSETS;
 import static org.fulcrum.runtime.abi.FileControl.TIOCGPTN;
+import static org.fulcrum.runtime.abi.FileControl.TIOCSPTLCK;
+import static org.fulcrum.runtime.abi.FileControl.TIOCSWINSZ;
 import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.PollEvents.POLLOUT;
-import java.util.HashSet;
-import java.util.Set;
-import org.fulcrum.runtime.linux.agent.FileCalls;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEADDR;
-import org.fulcrum.runtime.abi.Nr;
-import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
-import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
-import java.util.List;
-import org.fulcrum.runtime.platform.job.OpenFile;
-import java.util.Arrays;
-import static org.fulcrum.runtime.abi.FileControl.TIOCSWINSZ;
-import static org.fulcrum.runtime.abi.FileControl.TIOCSPTLCK;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
-import static org.fulcrum.runtime.abi.FileControl.TCSETS;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
-import java.util.HashMap;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
-import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
-import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.platform.job.OpenFile;
 
 /**
- * Creates the pipes, terminals and sockets of a job, with their unread bytes. Ends that the job does not have are closed
- * with the pool. The methods return descriptors of the runtime.
+ * Creates the pipes, terminals and sockets of a job, with their unread bytes. Ends that the job does not have are
+ * closed with the pool. The methods return descriptors of the runtime.
  */
 final class NewChannels {
     private static final int ADDRESS_BYTES = 28;
@@ -66,11 +67,16 @@ final class NewChannels {
     }
 
     int pipe(OpenFile.PipeEnd end, int flags) {
+        if (end.awaitsWriter() && end.queued().length == 0) {
+            return pool.add(agent.open(end.path(), O_NONBLOCK)); // after a writer, poll(2) would report the end
+        }
         Pair pipe = pairs.computeIfAbsent(end.key(), _ -> createPipe(end));
         fill(pipe.far(), end.queued());
         int access = flags & O_ACCMODE;
         int original = access == O_RDONLY ? pipe.near() : pipe.far();
-        return access != O_RDWR && takenEnds.add(original) ? original : pool.add(agent.reopen(original, access | O_NONBLOCK, "a pipe"));
+        return access != O_RDWR && takenEnds.add(original)
+                ? original
+                : pool.add(agent.reopen(original, access | O_NONBLOCK, "a pipe"));
     }
 
     private Pair createPipe(OpenFile.PipeEnd end) {
@@ -80,7 +86,9 @@ final class NewChannels {
             agent.require("creating a pipe", Nr.PIPE2, ends, O_NONBLOCK);
             pipe = new Pair(take(ends.getInt(0)), take(ends.getInt(Integer.BYTES)));
         } else {
-            pipe = new Pair(pool.add(agent.open(end.path(), O_NONBLOCK)), pool.add(agent.open(end.path(), O_WRONLY | O_NONBLOCK)));
+            pipe = new Pair(
+                    pool.add(agent.open(end.path(), O_NONBLOCK)),
+                    pool.add(agent.open(end.path(), O_WRONLY | O_NONBLOCK)));
         }
         RUNTIME.require("setting the size of a pipe", Nr.FCNTL, pipe.far(), F_SETPIPE_SZ, end.capacity());
         return pipe;
@@ -149,12 +157,18 @@ final class NewChannels {
     }
 
     int unconnected(OpenFile.Unconnected socket) {
-        int fd = agent.require("creating a socket", Nr.SOCKET, socket.kind().domain(), socket.kind().type());
+        int fd = agent.require(
+                "creating a socket",
+                Nr.SOCKET,
+                socket.kind().domain(),
+                socket.kind().type());
         int copy = take(agent.require("dup", Nr.DUP, fd));
         setOptions(copy, socket.kind());
         byte[] address = socket.address();
         if (address.length > 0) {
-            String name = socket.kind().domain() == AF_UNIX ? "a Unix socket" : "port " + (int) ByteBuffer.wrap(address).getChar(2);
+            String name = socket.kind().domain() == AF_UNIX
+                    ? "a Unix socket"
+                    : "port " + (int) ByteBuffer.wrap(address).getChar(2);
             // Without this option, the closed connections of an earlier stay would block the port for a minute.
             Descriptors.setOption(copy, SOL_SOCKET, SO_REUSEADDR, 1);
             agent.require("binding " + name, Nr.BIND, fd, address, address.length);
@@ -171,7 +185,14 @@ final class NewChannels {
             if (option.level() != SOL_SOCKET || option.name() != SO_SNDBUF) {
                 RUNTIME.call(Nr.SETSOCKOPT, fd, option.level(), option.name(), option.value(), option.value().length);
             } else if (kind.domain() == AF_UNIX) { // TCP adapts the size itself; the kernel doubles a given size
-                Descriptors.setOption(fd, SOL_SOCKET, SO_SNDBUF, ByteBuffer.wrap(option.value()).order(ByteOrder.LITTLE_ENDIAN).getInt() / 2);
+                Descriptors.setOption(
+                        fd,
+                        SOL_SOCKET,
+                        SO_SNDBUF,
+                        ByteBuffer.wrap(option.value())
+                                        .order(ByteOrder.LITTLE_ENDIAN)
+                                        .getInt()
+                                / 2);
             }
         }
     }

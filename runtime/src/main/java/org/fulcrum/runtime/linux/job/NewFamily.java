@@ -1,48 +1,52 @@
 package org.fulcrum.runtime.linux.job;
 
-import org.fulcrum.runtime.platform.ProcessImage;
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIG_UNBLOCK;
-import java.io.IOException;
-import java.util.stream.Collectors;
-import java.util.Map;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
-import org.fulcrum.runtime.linux.sys.Clocks;
-import java.util.Set;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_REMOUNT;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import java.util.Comparator;
-import static org.fulcrum.runtime.abi.ProcessFlags.WNOWAIT;
-import static org.fulcrum.runtime.abi.ProcessFlags.WEXITED_ALL;
-import org.fulcrum.runtime.platform.job.JobImage;
-import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.platform.job.JobUser;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_BIND;
-import java.util.List;
-import org.fulcrum.runtime.linux.inventory.ScratchListing;
-import java.util.TreeSet;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
-import org.fulcrum.runtime.linux.proc.Signals;
-import java.util.Objects;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_NODEV;
-import org.fulcrum.runtime.platform.job.Kinship;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWTIME;
-import static org.fulcrum.runtime.abi.ProcessFlags.P_PID;
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
-import java.util.HashMap;
-import org.fulcrum.runtime.platform.job.FamilyPlan;
-import org.fulcrum.runtime.linux.agent.Agent;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWPID;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWTIME;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_BIND;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NODEV;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_REMOUNT;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
+import static org.fulcrum.runtime.abi.ProcessFlags.P_PID;
+import static org.fulcrum.runtime.abi.ProcessFlags.WEXITED_ALL;
+import static org.fulcrum.runtime.abi.ProcessFlags.WNOWAIT;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIG_UNBLOCK;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
-/** Creates the keeper of a job, and an agent for each process. All of them end if this object is closed before {@link #keep}. */
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.inventory.ScratchListing;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.job.FamilyPlan;
+import org.fulcrum.runtime.platform.job.JobImage;
+import org.fulcrum.runtime.platform.job.JobUser;
+import org.fulcrum.runtime.platform.job.Kinship;
+
+/**
+ * Creates the keeper of a job, and an agent for each process. All of them end if this object is closed before
+ * {@link #keep}.
+ */
 public final class NewFamily implements AutoCloseable {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int SIGNAL_BITS = 0x7f;
@@ -63,7 +67,9 @@ public final class NewFamily implements AutoCloseable {
         image.members().forEach(member -> member.settings().threads().forEach(thread -> usedPids.add(thread.tid())));
         Clocks.Reading offsets = Clocks.offsetsFor(clocks);
         root.require("creating a time namespace", Nr.UNSHARE, CLONE_NEWTIME);
-        root.write("/proc/self/timens_offsets", offsetLine("monotonic", offsets.monotonic()) + offsetLine("boottime", offsets.boot()));
+        root.write(
+                "/proc/self/timens_offsets",
+                offsetLine("monotonic", offsets.monotonic()) + offsetLine("boottime", offsets.boot()));
         keeper = root.fork(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWIPC, 0, SIGCHLD);
         agents.put(FamilyPlan.KEEPER, keeper);
     }
@@ -89,7 +95,13 @@ public final class NewFamily implements AutoCloseable {
             keeper.require(action, Nr.MKDIR, files, 0);
             keeper.require(action, Nr.CHMOD, files, 01777);
             keeper.require(action, Nr.MOUNT, files, directory, 0, MS_BIND);
-            keeper.require(action, Nr.MOUNT, 0, directory, 0, MS_REMOUNT | MS_BIND | MS_NOSUID | MS_NODEV | FileCalls.noExecFlag(keeper, directory));
+            keeper.require(
+                    action,
+                    Nr.MOUNT,
+                    0,
+                    directory,
+                    0,
+                    MS_REMOUNT | MS_BIND | MS_NOSUID | MS_NODEV | FileCalls.noExecFlag(keeper, directory));
             keeper.require(action, Nr.FCHOWN, outer, user.uid(), user.gid()); // only now may the user change the path
             keeper.call(Nr.CLOSE, outer);
         }
@@ -100,16 +112,22 @@ public final class NewFamily implements AutoCloseable {
         for (FamilyPlan.Birth birth : births) {
             Kinship process = birth.process();
             Agent creator = agent(birth.creator());
-            agents.put(process.pid(), birth.isOrphan() ? createOrphan(creator, process.pid()) : creator.fork(0, process.pid(), process.exitSignal()));
+            agents.put(
+                    process.pid(),
+                    birth.isOrphan()
+                            ? createOrphan(creator, process.pid())
+                            : creator.fork(0, process.pid(), process.exitSignal()));
             if (process.session() == process.pid()) {
                 agent(process.pid()).require("setsid", Nr.SETSID);
             }
         }
         List<Kinship> all = births.stream().map(FamilyPlan.Birth::process).toList();
         Set<Integer> groups = all.stream().map(Kinship::group).collect(Collectors.toSet());
-        List<Kinship> followers = all.stream().filter(p -> p.session() != p.pid()).toList();
+        List<Kinship> followers =
+                all.stream().filter(p -> p.session() != p.pid()).toList();
         followers.stream().filter(p -> groups.contains(p.pid())).forEach(p -> joinGroup(p, p.pid()));
-        followers.stream().filter(p -> p.group() != 0)
+        followers.stream()
+                .filter(p -> p.group() != 0)
                 .sorted(Comparator.comparing(p -> groups.contains(p.pid()))) // a founder leaves its group last
                 .forEach(p -> joinGroup(p, p.group()));
         all.stream().filter(p -> !p.isAlive()).forEach(this::makeZombie);

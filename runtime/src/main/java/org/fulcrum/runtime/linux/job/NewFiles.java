@@ -1,50 +1,51 @@
 package org.fulcrum.runtime.linux.job;
 
-import org.fulcrum.runtime.platform.job.JobFile;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import java.io.IOException;
-import java.util.Map;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
-import static org.fulcrum.runtime.abi.FileControl.TFD_IOC_SET_TICKS;
-import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
-import org.fulcrum.runtime.linux.files.BodyFiles;
-import org.fulcrum.runtime.linux.files.FileHashes;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import java.util.Comparator;
-import org.fulcrum.runtime.platform.job.JobImage;
-import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.platform.FileIdentity;
-import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
-import static org.fulcrum.runtime.abi.OpenFlags.O_TMPFILE;
-import java.util.List;
-import org.fulcrum.runtime.platform.job.OpenFile;
-import org.fulcrum.runtime.platform.job.MemberFiles;
-import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
 import static org.fulcrum.runtime.abi.FileControl.F_ADD_SEALS;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import java.util.ArrayList;
-import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
-import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
-import java.util.stream.IntStream;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
-import static org.fulcrum.runtime.abi.OpenFlags.MFD_ALLOW_SEALING;
-import java.util.HashMap;
-import org.fulcrum.runtime.platform.job.ScratchEntry;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
-import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
 import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
-import static org.fulcrum.runtime.abi.OpenFlags.O_TRUNC;
-import java.util.TreeMap;
+import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
+import static org.fulcrum.runtime.abi.FileControl.TFD_IOC_SET_TICKS;
+import static org.fulcrum.runtime.abi.OpenFlags.MFD_ALLOW_SEALING;
+import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
+import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
 import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+import static org.fulcrum.runtime.abi.OpenFlags.O_TMPFILE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_TRUNC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.files.BodyFiles;
+import org.fulcrum.runtime.linux.files.FileHashes;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.job.JobFile;
+import org.fulcrum.runtime.platform.job.JobImage;
+import org.fulcrum.runtime.platform.job.MemberFiles;
+import org.fulcrum.runtime.platform.job.OpenFile;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
+
 /**
- * Creates and opens the files of a job at its new home, as the job's user. The methods return descriptors of the runtime.
- * Must be closed before the job resumes, or its pipes would never end.
+ * Creates and opens the files of a job at its new home, as the job's user. The methods return descriptors of the
+ * runtime. Must be closed before the job resumes, or its pipes would never end.
  */
 public final class NewFiles implements AutoCloseable {
     private static final int REOPEN_FLAGS = ~(O_CREAT | O_EXCL | O_TRUNC | O_TMPFILE);
@@ -70,7 +71,9 @@ public final class NewFiles implements AutoCloseable {
     /** Compares a file of another node with the local file of the same path, if the user may read that file. */
     public static FileIdentity.Match compare(UserAgent agent, FileHashes hashes, FileIdentity other) {
         try (DescriptorPool found = new DescriptorPool()) {
-            int fd = agent.call(Nr.ACCESS, other.path(), R_OK) == 0 ? found.add(agent.tryOpen(other.path(), O_PATH)) : -1;
+            int fd = agent.call(Nr.ACCESS, other.path(), R_OK) == 0
+                    ? found.add(agent.tryOpen(other.path(), O_PATH))
+                    : -1;
             return fd < 0 ? FileIdentity.Match.DIFFERENT : hashes.compare(other, "/proc/self/fd/" + fd);
         }
     }
@@ -86,20 +89,28 @@ public final class NewFiles implements AutoCloseable {
         }
         // Listeners come first, so that no new connection takes one of their ports.
         Map<Integer, Integer> byIndex = new TreeMap<>();
-        IntStream.range(0, image.openFiles().size()).boxed()
+        IntStream.range(0, image.openFiles().size())
+                .boxed()
                 .sorted(Comparator.comparing(i -> image.openFiles().get(i).content() instanceof OpenFile.SocketEnd))
                 .forEach(i -> byIndex.put(i, open(image.openFiles().get(i))));
         openFiles.addAll(byIndex.values());
         channels.finish();
         for (int i = 0; i < openFiles.size(); i++) {
-            Kernel.call(Nr.FCNTL, openFiles.get(i), F_SETFL, image.openFiles().get(i).flags());
+            Kernel.call(
+                    Nr.FCNTL,
+                    openFiles.get(i),
+                    F_SETFL,
+                    image.openFiles().get(i).flags());
         }
-        image.members().stream().flatMap(member -> member.files().mapped().stream()).distinct().forEach(mapped -> {
-            mappedFiles.add(mapped.name(false), reopen(mapped.file(), O_RDONLY));
-            if (mapped.writable()) {
-                mappedFiles.add(mapped.name(true), reopen(mapped.file(), O_RDWR));
-            }
-        });
+        image.members().stream()
+                .flatMap(member -> member.files().mapped().stream())
+                .distinct()
+                .forEach(mapped -> {
+                    mappedFiles.add(mapped.name(false), reopen(mapped.file(), O_RDONLY));
+                    if (mapped.writable()) {
+                        mappedFiles.add(mapped.name(true), reopen(mapped.file(), O_RDWR));
+                    }
+                });
         image.scratch().reversed().forEach(entry -> scratch.finish(entry, entry.path()));
     }
 
@@ -107,11 +118,7 @@ public final class NewFiles implements AutoCloseable {
     private int find(JobFile file, ScratchWriter.Contents contents) throws IOException {
         return switch (file) {
             case JobFile.Local local -> agent.open(local.path(), O_PATH);
-            case JobFile.Shared shared -> {
-                agent.refresh(FileCalls.parent(shared.path()));
-                agent.refresh(shared.path());
-                yield agent.open(shared.path(), O_PATH);
-            }
+            case JobFile.Shared shared -> agent.open(shared.path(), O_PATH);
             case JobFile.Equal equal -> {
                 int fd = agent.open(equal.identity().path(), O_PATH);
                 if (hashes.compare(equal.identity(), "/proc/self/fd/" + fd) != FileIdentity.Match.SAME) {
@@ -145,7 +152,8 @@ public final class NewFiles implements AutoCloseable {
     }
 
     private int reopen(int file, int flags) {
-        return agent.reopen(files.get(file), flags & REOPEN_FLAGS, FileCalls.link(RUNTIME, "/proc/self/fd/" + files.get(file)));
+        return agent.reopen(
+                files.get(file), flags & REOPEN_FLAGS, FileCalls.link(RUNTIME, "/proc/self/fd/" + files.get(file)));
     }
 
     private int open(OpenFile file) {
@@ -191,8 +199,14 @@ public final class NewFiles implements AutoCloseable {
             return openFiles.get(descriptor.openFile());
         }
         boolean isInput = descriptor.number() == 0 || (file.flags() & O_ACCMODE) == O_RDONLY;
-        return opened.computeIfAbsent(isInput ? "/dev/null" : image.outputPath(), path -> pool.add(agent.take(
-                agent.require("opening " + path, Nr.OPEN, path, isInput ? O_RDWR : O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW, 0600))));
+        return opened.computeIfAbsent(
+                isInput ? "/dev/null" : image.outputPath(),
+                path -> pool.add(agent.take(agent.require(
+                        "opening " + path,
+                        Nr.OPEN,
+                        path,
+                        isInput ? O_RDWR : O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW,
+                        0600))));
     }
 
     /** Returns a directory, with O_PATH. */

@@ -1,50 +1,51 @@
 package org.fulcrum.runtime.linux.job;
 
-import org.fulcrum.runtime.linux.state.ThreadTimers;
-import org.fulcrum.runtime.linux.trace.Tracer;
-import java.nio.ByteOrder;
-import org.fulcrum.runtime.linux.state.SignalRequeue;
-import org.fulcrum.runtime.platform.ProcessImage;
-import java.io.IOException;
-import java.util.stream.Collectors;
-import org.fulcrum.runtime.linux.memory.PageRound;
-import java.util.Optional;
-import org.fulcrum.runtime.linux.state.UsageReader;
-import org.fulcrum.runtime.linux.trace.Ptrace;
-import org.fulcrum.runtime.linux.state.SettingsCalls;
-import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
-import org.fulcrum.runtime.linux.sys.Clocks;
-import java.util.Set;
-import org.fulcrum.runtime.abi.VdsoImage;
-import org.fulcrum.runtime.abi.ParasiteLayout;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_CMSG_CLOEXEC;
-import org.fulcrum.runtime.platform.job.JobImage;
-import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.platform.job.JobUser;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
-import org.fulcrum.runtime.linux.state.ThreadRebuild;
-import java.util.List;
-import org.fulcrum.runtime.linux.state.InterruptedWaits;
-import org.fulcrum.runtime.linux.memory.HugePages;
-import org.fulcrum.runtime.platform.job.MemberFiles;
-import org.fulcrum.runtime.linux.trace.BreakpointGuard;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import java.nio.ByteBuffer;
-import org.fulcrum.runtime.linux.trace.HomeVdso;
-import org.fulcrum.runtime.linux.net.StreamSocket;
-import java.util.stream.IntStream;
-import org.fulcrum.runtime.linux.state.RegisterRoom;
-import org.fulcrum.runtime.platform.CapturedProcess;
-import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.linux.state.UsageHooks;
-import org.fulcrum.runtime.linux.memory.MemoryLayout;
-import org.fulcrum.runtime.linux.agent.Agent;
 import static org.fulcrum.runtime.abi.PollEvents.EPOLL_CTL_ADD;
-import org.fulcrum.runtime.platform.CLibrary;
+import static org.fulcrum.runtime.abi.SocketFlags.MSG_CMSG_CLOEXEC;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.abi.VdsoImage;
+import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.memory.FileViews;
+import org.fulcrum.runtime.linux.memory.HugePages;
+import org.fulcrum.runtime.linux.memory.MemoryLayout;
+import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.memory.PageTransferRunner;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.state.InterruptedWaits;
+import org.fulcrum.runtime.linux.state.RegisterRoom;
+import org.fulcrum.runtime.linux.state.SettingsCalls;
+import org.fulcrum.runtime.linux.state.SignalRequeue;
+import org.fulcrum.runtime.linux.state.ThreadRebuild;
+import org.fulcrum.runtime.linux.state.ThreadTimers;
+import org.fulcrum.runtime.linux.state.UsageHooks;
+import org.fulcrum.runtime.linux.state.UsageReader;
+import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.trace.BreakpointGuard;
+import org.fulcrum.runtime.linux.trace.HomeVdso;
+import org.fulcrum.runtime.linux.trace.Ptrace;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
+import org.fulcrum.runtime.linux.trace.Tracer;
+import org.fulcrum.runtime.platform.CLibrary;
+import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.job.JobImage;
+import org.fulcrum.runtime.platform.job.JobUser;
+import org.fulcrum.runtime.platform.job.MemberFiles;
 
 /** Turns an agent into a process of the job. The process dies with its tracer until it is complete. */
 public final class NewMember implements AutoCloseable {
@@ -58,7 +59,13 @@ public final class NewMember implements AutoCloseable {
     private final MemoryLayout layout;
 
     /** Prepares an agent of root. {@code oldVdso} is the vdso of the old home. */
-    public NewMember(Agent agent, JobImage.Member member, JobUser user, NewFiles files, CapturedProcess captured, VdsoImage oldVdso) {
+    public NewMember(
+            Agent agent,
+            JobImage.Member member,
+            JobUser user,
+            NewFiles files,
+            CapturedProcess captured,
+            VdsoImage oldVdso) {
         this.member = member;
         this.user = user;
         this.files = files;
@@ -109,12 +116,14 @@ public final class NewMember implements AutoCloseable {
      */
     public ProcessImage complete(long rawLeadNanos) {
         return tracer.call(() -> {
-            int executable = process.descriptors().give(files.executable(member.files().executable()));
+            int executable =
+                    process.descriptors().give(files.executable(member.files().executable()));
             layout.finish(executable);
             process.descriptors().close(executable);
             installDescriptors();
             ProcessImage sent = captured.image();
-            UsageHooks hooks = new UsageHooks(process, CLibrary.of(sent.mappings(), sent.memoryMap().getFirst()));
+            UsageHooks hooks = new UsageHooks(
+                    process, CLibrary.of(sent.mappings(), sent.memoryMap().getFirst()));
             ProcessImage image = hooks.install(sent, vdso);
             RegisterRoom.ensure(process, image);
             if (!Clocks.hasRawLead(rawLeadNanos)) {
@@ -141,26 +150,47 @@ public final class NewMember implements AutoCloseable {
     /** A received descriptor gets the lowest free number. In ascending order, that number is never one of the job's. */
     private void installDescriptors() {
         List<MemberFiles.Descriptor> table = member.files().descriptors();
-        Set<Integer> numbers = table.stream().map(MemberFiles.Descriptor::number).collect(Collectors.toSet());
-        int channel = IntStream.iterate(2, n -> n + 1).filter(n -> !numbers.contains(n)).findFirst().orElseThrow();
+        Set<Integer> numbers =
+                table.stream().map(MemberFiles.Descriptor::number).collect(Collectors.toSet());
+        int channel = IntStream.iterate(2, n -> n + 1)
+                .filter(n -> !numbers.contains(n))
+                .findFirst()
+                .orElseThrow();
         SystemCalls calls = SystemCalls.in(process, process.leader());
         TraceeDescriptors.Pair pair = process.descriptors().channel();
         try {
             renumber(calls, pair.processFd(), channel, 0);
             long address = process.injection().scratch() + ParasiteLayout.PAYLOAD_AREA;
             for (MemberFiles.Descriptor descriptor : table) {
-                ByteBuffer message = ByteBuffer.wrap(Descriptors.message(address, -1)).order(ByteOrder.LITTLE_ENDIAN);
+                ByteBuffer message =
+                        ByteBuffer.wrap(Descriptors.message(address, -1)).order(ByteOrder.LITTLE_ENDIAN);
                 Descriptors.send(pair.runtimeFd(), files.openFile(descriptor));
-                calls.require("receiving a descriptor", Nr.RECVMSG, channel, message, descriptor.closesOnExec() ? MSG_CMSG_CLOEXEC : 0);
-                renumber(calls, message.getInt(Descriptors.MESSAGE_DESCRIPTOR), descriptor.number(), descriptor.closesOnExec() ? O_CLOEXEC : 0);
+                calls.require(
+                        "receiving a descriptor",
+                        Nr.RECVMSG,
+                        channel,
+                        message,
+                        descriptor.closesOnExec() ? MSG_CMSG_CLOEXEC : 0);
+                renumber(
+                        calls,
+                        message.getInt(Descriptors.MESSAGE_DESCRIPTOR),
+                        descriptor.number(),
+                        descriptor.closesOnExec() ? O_CLOEXEC : 0);
             }
             calls.call(Nr.CLOSE, channel);
         } finally {
             Descriptors.close(pair.runtimeFd());
         }
         for (MemberFiles.Watch watch : member.files().watches()) {
-            ByteBuffer event = struct(Integer.BYTES + Long.BYTES).putInt(watch.events()).putLong(watch.data());
-            calls.require("watching descriptor " + watch.descriptor() + " with epoll", Nr.EPOLL_CTL, watch.epoll(), EPOLL_CTL_ADD, watch.descriptor(), event.clear());
+            ByteBuffer event =
+                    struct(Integer.BYTES + Long.BYTES).putInt(watch.events()).putLong(watch.data());
+            calls.require(
+                    "watching descriptor " + watch.descriptor() + " with epoll",
+                    Nr.EPOLL_CTL,
+                    watch.epoll(),
+                    EPOLL_CTL_ADD,
+                    watch.descriptor(),
+                    event.clear());
         }
     }
 

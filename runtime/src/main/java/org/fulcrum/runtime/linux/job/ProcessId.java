@@ -1,14 +1,14 @@
 package org.fulcrum.runtime.linux.job;
 
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
-import org.fulcrum.runtime.abi.Errno;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
 
 /** Names one process of this node, even after its pid is used again. */
 public record ProcessId(int pid, long startTicks) {
@@ -21,14 +21,17 @@ public record ProcessId(int pid, long startTicks) {
     }
 
     /** Returns a process and its ancestors. */
-public static Stream<ProcessId> lineOf(int pid) {
-return Stream.iterate(pid, next -> next > 1, next -> ProcFs.parent(next).orElse(0)).map(ProcessId::of);
-}
+    public static Stream<ProcessId> lineOf(int pid) {
+        return Stream.iterate(pid, next -> next > 1, next -> ProcFs.parent(next).orElse(0))
+                .map(ProcessId::of);
+    }
 
-/** Returns whether the process exists, perhaps as a zombie. */
-public boolean exists() { return ProcFs.startTime(pid).equals(Optional.of(startTicks)); }
+    /** Returns whether the process exists, perhaps as a zombie. */
+    public boolean exists() {
+        return ProcFs.startTime(pid).equals(Optional.of(startTicks));
+    }
 
-/** Returns whether the process exists and is no zombie. */
+    /** Returns whether the process exists and is no zombie. */
     public boolean isAlive() {
         return ProcFs.isAlive(pid, startTicks);
     }

@@ -1,19 +1,20 @@
 package org.fulcrum.runtime.linux.job;
 
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import java.io.IOException;
-import static org.fulcrum.runtime.abi.OpenFlags.AT_SYMLINK_NOFOLLOW;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
-import org.fulcrum.runtime.platform.job.ScratchEntry;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
-import org.fulcrum.runtime.abi.Nr;
-import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
 import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_SYMLINK_NOFOLLOW;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
+import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
+
+import java.io.IOException;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /** Creates the entries of scratch directories, with the rights of the job's user. */
 public record ScratchWriter(UserAgent agent) {

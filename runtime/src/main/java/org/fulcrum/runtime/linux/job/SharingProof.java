@@ -1,23 +1,24 @@
 package org.fulcrum.runtime.linux.job;
 
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import java.nio.ByteBuffer;
-import java.util.Map;
-import static org.fulcrum.runtime.abi.FileControl.F_WRLCK;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
-import static org.fulcrum.runtime.abi.FileControl.F_OFD_SETLK;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.FileControl.F_OFD_GETLK;
-import java.util.HashMap;
+import static org.fulcrum.runtime.abi.FileControl.F_OFD_SETLK;
 import static org.fulcrum.runtime.abi.FileControl.F_RDLCK;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
-import org.fulcrum.runtime.linux.agent.FileStatus;
-import org.fulcrum.runtime.abi.Nr;
-import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
-import java.util.function.BiPredicate;
+import static org.fulcrum.runtime.abi.FileControl.F_WRLCK;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
+import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
+
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.UserAgent;
 
 /**
  * Proves that another node sees the same file. This node locks a random byte far behind the file's end, and the other
@@ -51,14 +52,18 @@ public final class SharingProof {
             return isSharedDirectory(path);
         }
         String directory = FileCalls.parent(path);
-        boolean isMountPoint = FileStatus.of(agent, directory).filter(parent -> parent.device() == status.device()).isEmpty();
+        boolean isMountPoint = FileStatus.of(agent, directory)
+                .filter(parent -> parent.device() == status.device())
+                .isEmpty();
         return !isMountPoint && isSharedDirectory(directory) || showsLock(path, 0);
     }
 
     /** NFS and FUSE do not send the locks of directories to the server, so a new file must prove such a directory. */
     public boolean isSharedDirectory(String path) {
-        return directories.computeIfAbsent(path, _ -> showsLock(path, 0)
-                || showsLock(path + "/.fulcrum-" + Long.toHexString(RANDOM.nextLong()), O_CREAT | O_EXCL));
+        return directories.computeIfAbsent(
+                path,
+                _ -> showsLock(path, 0)
+                        || showsLock(path + "/.fulcrum-" + Long.toHexString(RANDOM.nextLong()), O_CREAT | O_EXCL));
     }
 
     private boolean showsLock(String path, int creation) {
@@ -68,7 +73,8 @@ public final class SharingProof {
         }
         try {
             long offset = FIRST_OFFSET + RANDOM.nextLong(FIRST_OFFSET);
-            return agent.call(Nr.FCNTL, fd, F_OFD_SETLK, FileCalls.lock(F_RDLCK, offset, 1)) == 0 && peerFindsLock.test(path, offset);
+            return agent.call(Nr.FCNTL, fd, F_OFD_SETLK, FileCalls.lock(F_RDLCK, offset, 1)) == 0
+                    && peerFindsLock.test(path, offset);
         } finally {
             agent.call(Nr.CLOSE, fd);
             if (creation != 0) {

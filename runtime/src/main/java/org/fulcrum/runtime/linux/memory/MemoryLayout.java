@@ -309,10 +309,12 @@ public final class MemoryLayout {
      * Sets the final protection of every mapping. Also sets the addresses of heap, stack and arguments in the kernel
      * (PR_SET_MM_MAP).
      */
-    public void finish() { finish(-1); }
+    public void finish() {
+        finish(-1);
+    }
 
-/** Like {@link #finish()}, and makes a descriptor of the process its /proc/PID/exe. With -1, that link stays. */
-public void finish(int executable) {
+    /** Like {@link #finish()}, and makes a descriptor of the process its /proc/PID/exe. With -1, that link stays. */
+    public void finish(int executable) {
         List<Step> steps = new ArrayList<>(copies.finishSteps());
         protectedRanges.forEach(o -> steps.add(protect(o, o.protection())));
         steps.addAll(ProtectionKeys.finishSteps(image, earlierMappings));

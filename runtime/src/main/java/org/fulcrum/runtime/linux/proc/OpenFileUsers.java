@@ -14,7 +14,6 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 
 /** Finds out whether several processes share an open file, and with it the file offset (kcmp(2)). Thread-safe. */
 public final class OpenFileUsers {
-    
 
     /** A process can pass the file to a child and end during the search. So each further pass checks new processes. */
     private static final int MAX_PASSES = 8;

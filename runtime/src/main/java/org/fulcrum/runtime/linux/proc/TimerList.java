@@ -17,16 +17,18 @@ public final class TimerList {
 
     /** Returns the timers of a process without their remaining times. Their thread ids are those on this node. */
     public static List<ThreadTimer> read(int pid) {
-return readAll(pid).stream().filter(timer -> timer.tid() > 0).toList();
-}
+        return readAll(pid).stream().filter(timer -> timer.tid() > 0).toList();
+    }
 
-private static int receiver(String notify) {
-if (notify.contains("/tid.")) { return Integer.parseInt(notify.substring(notify.indexOf('.') + 1)); }
-return notify.startsWith("none") ? ThreadTimer.NOBODY : ThreadTimer.WHOLE_PROCESS;
-}
+    private static int receiver(String notify) {
+        if (notify.contains("/tid.")) {
+            return Integer.parseInt(notify.substring(notify.indexOf('.') + 1));
+        }
+        return notify.startsWith("none") ? ThreadTimer.NOBODY : ThreadTimer.WHOLE_PROCESS;
+    }
 
-/** Like {@link #read}, but also returns the timers that signal no specific thread. */
-public static List<ThreadTimer> readAll(int pid) {
+    /** Like {@link #read}, but also returns the timers that signal no specific thread. */
+    public static List<ThreadTimer> readAll(int pid) {
         List<ThreadTimer> timers = new ArrayList<>();
         Matcher entry = ENTRY.matcher(ProcFs.text(pid, "timers").orElse(""));
         while (entry.find()) {

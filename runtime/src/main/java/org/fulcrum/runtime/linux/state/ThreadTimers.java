@@ -1,15 +1,14 @@
 package org.fulcrum.runtime.linux.state;
 
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGEV_SIGNAL;
-import static org.fulcrum.runtime.abi.ClockFlags.SIGEV_NONE;
-
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME;
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME_ALARM;
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_REALTIME;
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_REALTIME_ALARM;
+import static org.fulcrum.runtime.abi.ClockFlags.SIGEV_NONE;
 import static org.fulcrum.runtime.abi.ClockFlags.SIGEV_THREAD_ID;
 import static org.fulcrum.runtime.abi.ClockFlags.TIMER_ABSTIME;
 import static org.fulcrum.runtime.abi.Prctl.PR_TIMER_CREATE_RESTORE_IDS;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGEV_SIGNAL;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -69,16 +68,21 @@ public final class ThreadTimers {
     }
 
     /** Returns all timers with their remaining times. */
-    List<ThreadTimer> read() { return withTimes(withExistingThreads()); }
+    List<ThreadTimer> read() {
+        return withTimes(withExistingThreads());
+    }
 
-/** Like {@link #read}, but also returns the timers that signal no specific thread. */
-public List<ThreadTimer> readAll() {
-return withTimes(TimerList.readAll(process.pid()).stream().filter(t -> t.tid() <= 0 || process.homeTid(t.tid()) != 0).sorted(Comparator.comparingInt(ThreadTimer::id)).toList());
-}
+    /** Like {@link #read}, but also returns the timers that signal no specific thread. */
+    public List<ThreadTimer> readAll() {
+        return withTimes(TimerList.readAll(process.pid()).stream()
+                .filter(t -> t.tid() <= 0 || process.homeTid(t.tid()) != 0)
+                .sorted(Comparator.comparingInt(ThreadTimer::id))
+                .toList());
+    }
 
-private List<ThreadTimer> withTimes(List<ThreadTimer> timers) {
-List<ThreadTimer> read = new ArrayList<>();
-for (ThreadTimer t : timers) {
+    private List<ThreadTimer> withTimes(List<ThreadTimer> timers) {
+        List<ThreadTimer> read = new ArrayList<>();
+        for (ThreadTimer t : timers) {
             Injection.Payload payload = process.injection().new Payload();
             long at = payload.reserve(ITIMERSPEC_BYTES);
             payload.write();
@@ -87,7 +91,13 @@ for (ThreadTimer t : timers) {
             long interval = nanos(times);
             long left = nanos(times);
             read.add(new ThreadTimer(
-                    t.id(), t.clock(), t.signal(), t.value(), t.tid() > 0 ? process.homeTid(t.tid()) : t.tid(), interval, left));
+                    t.id(),
+                    t.clock(),
+                    t.signal(),
+                    t.value(),
+                    t.tid() > 0 ? process.homeTid(t.tid()) : t.tid(),
+                    interval,
+                    left));
         }
         return read;
     }
@@ -109,7 +119,12 @@ for (ThreadTimer t : timers) {
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(timer.value())
                 .putInt(timer.signal())
-                .putInt(switch (timer.tid()) { case ThreadTimer.WHOLE_PROCESS -> SIGEV_SIGNAL; case ThreadTimer.NOBODY -> SIGEV_NONE; default -> SIGEV_THREAD_ID; })
+                .putInt(
+                        switch (timer.tid()) {
+                            case ThreadTimer.WHOLE_PROCESS -> SIGEV_SIGNAL;
+                            case ThreadTimer.NOBODY -> SIGEV_NONE;
+                            default -> SIGEV_THREAD_ID;
+                        })
                 .putInt(timer.tid())
                 .array());
         long number = payload.add(ByteBuffer.allocate(Long.BYTES)

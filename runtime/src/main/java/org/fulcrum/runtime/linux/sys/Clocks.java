@@ -63,7 +63,8 @@ public final class Clocks {
     public static Reading offsetsFor(Reading wanted) throws IOException {
         Reading now = now();
         Reading own = offsetsOf("self");
-        return new Reading(own.monotonic() + wanted.monotonic() - now.monotonic(), own.boot() + wanted.boot() - now.boot());
+        return new Reading(
+                own.monotonic() + wanted.monotonic() - now.monotonic(), own.boot() + wanted.boot() - now.boot());
     }
 
     /** Returns the current values of the clocks of a process, which may have a time namespace of its own. */

@@ -1,19 +1,21 @@
 package org.fulcrum.runtime.linux.sys;
 
-import java.net.UnixDomainSocketAddress;
-import java.nio.file.Path;
-import java.io.IOException;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.channels.Channels;
-import java.io.OutputStream;
 import java.io.InputStreamReader;
-import java.util.List;
+import java.io.OutputStream;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Starts {@code fulcrum-job}. Under the service, it gets a unit of its own, outside the node's sandbox. Thread-safe. */
+/**
+ * Starts {@code fulcrum-job}. Under the service, it gets a unit of its own, outside the node's sandbox. Thread-safe.
+ */
 public final class JobUnits {
     /** Socket on which systemd starts a {@code fulcrum-job} per connection. */
     private static final @Nullable String JOB_SOCKET = System.getenv("FULCRUM_JOB_SOCKET");
@@ -37,7 +39,8 @@ public final class JobUnits {
     }
 
     private static int handOver(List<String> words, OutputStream order, InputStream ready) throws IOException {
-        try (order; ready) {
+        try (order;
+                ready) {
             order.write((String.join("\0", words) + "\0\0").getBytes(StandardCharsets.UTF_8));
             order.flush();
             String pid = new BufferedReader(new InputStreamReader(ready, StandardCharsets.UTF_8)).readLine();

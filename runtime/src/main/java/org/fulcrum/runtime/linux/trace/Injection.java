@@ -146,7 +146,8 @@ public final class Injection {
         return Kernel.check(call(tid, base, nr, arguments), description + " in process " + pid);
     }
 
-    private void startCall(int tid, Registers base, int nr, long[] arguments) {
+    /** Sets the registers for a call. A thread that is detached now makes the call, and then waits. */
+    public void startCall(int tid, Registers base, int nr, long... arguments) {
         Registers r = base.copy();
         r.rip(injectionPoint);
         r.rax(nr);

@@ -306,9 +306,11 @@ public final class TracedProcess {
     }
 
     /** Must be called after the runtime has moved the vdso. */
-public void forgetVdso() { vdso = null; }
+    public void forgetVdso() {
+        vdso = null;
+    }
 
-/** Makes threads execute further calls in the vdso. Only single calls are possible there. */
+    /** Makes threads execute further calls in the vdso. Only single calls are possible there. */
     public void injectInVdso() {
         injection.useInjectionPoint(vdso().prepare());
     }

@@ -1,37 +1,39 @@
 package org.fulcrum.runtime.move.job;
 
-import org.fulcrum.runtime.platform.job.JobFile;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.FileControl.F_GET_SEALS;
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import java.io.IOException;
-import java.util.Map;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
-import org.fulcrum.runtime.linux.inventory.JobInventory;
-import java.util.Optional;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import org.fulcrum.runtime.linux.files.FileHashes;
-import org.fulcrum.runtime.linux.job.SharingProof;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
-import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.platform.FileIdentity;
-import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
-import java.util.List;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.files.FileHashes;
+import org.fulcrum.runtime.linux.inventory.JobInventory;
 import org.fulcrum.runtime.linux.inventory.ScratchListing;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
-import java.util.HashMap;
-import java.io.UncheckedIOException;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import org.fulcrum.runtime.linux.inventory.UsedFile;
-import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
+import org.fulcrum.runtime.linux.job.SharingProof;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.job.JobFile;
 import org.fulcrum.runtime.platform.job.Obstacle;
 
-import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
-
-/** Decides how the new home gets each file of a job. Remembers the answers of that node, so that the pause needs few. */
+/**
+ * Decides how the new home gets each file of a job. Remembers the answers of that node, so that the pause needs few.
+ */
 final class FileSources {
     private static final Duration HASH_TIMEOUT = Duration.ofSeconds(10);
     private static final long HASH_POLL_NANOS = 200_000_000;
@@ -54,7 +56,9 @@ final class FileSources {
 
     private boolean targetFindsLock(String path, long offset) {
         try {
-            return target.orElseThrow().ask(new JobMessage.FindLock(path, offset), JobMessage.Found.class).seen();
+            return target.orElseThrow()
+                    .ask(new JobMessage.FindLock(path, offset), JobMessage.Found.class)
+                    .seen();
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
@@ -62,17 +66,28 @@ final class FileSources {
 
     List<String> scratchDirectories() {
         return JobContext.SCRATCH_DIRECTORIES.stream()
-                .filter(directory -> FileStatus.of(agent, directory).filter(status -> status.type() == S_IFDIR).isPresent())
-                .filter(directory -> target.isEmpty() ? !directory.equals("/var/tmp") : !proof.isSharedDirectory(directory)).toList();
+                .filter(directory -> FileStatus.of(agent, directory)
+                        .filter(status -> status.type() == S_IFDIR)
+                        .isPresent())
+                .filter(directory ->
+                        target.isEmpty() ? !directory.equals("/var/tmp") : !proof.isSharedDirectory(directory))
+                .toList();
     }
 
     /** Compares the files that the job only reads. With {@code waits}, both nodes get 10 s to compute hashes. */
     void compare(JobInventory inventory, boolean waits) throws IOException {
         long deadline = System.nanoTime() + HASH_TIMEOUT.toNanos();
         while (target.isPresent()) {
-            List<FileIdentity> open = inventory.files().stream().filter(file -> !inventory.scope().isScratch(file.path()))
-                    .flatMap(file -> identity(file).stream()).filter(file -> !matches.containsKey(file)).toList();
-            List<FileIdentity.Match> answers = open.isEmpty() ? List.of() : target.get().ask(new JobMessage.Compare(open), JobMessage.Compared.class).matches();
+            List<FileIdentity> open = inventory.files().stream()
+                    .filter(file -> !inventory.scope().isScratch(file.path()))
+                    .flatMap(file -> identity(file).stream())
+                    .filter(file -> !matches.containsKey(file))
+                    .toList();
+            List<FileIdentity.Match> answers = open.isEmpty()
+                    ? List.of()
+                    : target.get()
+                            .ask(new JobMessage.Compare(open), JobMessage.Compared.class)
+                            .matches();
             for (int i = 0; i < open.size(); i++) {
                 if (answers.get(i) == FileIdentity.Match.UNDECIDED) {
                     hashes.requestHash(open.get(i).path());
@@ -88,11 +103,15 @@ final class FileSources {
     }
 
     private Optional<FileIdentity> identity(UsedFile file) {
-        return file.has(Use.WRITTEN) || file.isDeleted() || isOfKernel(file) ? Optional.empty() : hashes.identity(file.path(), file.status().inode());
+        return file.has(Use.WRITTEN) || file.isDeleted() || isOfKernel(file)
+                ? Optional.empty()
+                : hashes.identity(file.path(), file.status().inode());
     }
 
     private static boolean isOfKernel(UsedFile file) {
-        return file.status().type() == S_IFCHR || FileCalls.isIn(file.path(), "/proc") || FileCalls.isIn(file.path(), "/sys");
+        return file.status().type() == S_IFCHR
+                || FileCalls.isIn(file.path(), "/proc")
+                || FileCalls.isIn(file.path(), "/sys");
     }
 
     /** Returns the source of a file, or adds a finding to the inventory. */
@@ -104,15 +123,21 @@ final class FileSources {
             return new JobFile.Local(path);
         }
         boolean hasPath = !file.isDeleted() && !inventory.scope().isScratch(path);
-        Optional<FileIdentity> equal = identity(file).filter(own -> hasPath && matches.get(own) == FileIdentity.Match.SAME);
+        Optional<FileIdentity> equal =
+                identity(file).filter(own -> hasPath && matches.get(own) == FileIdentity.Match.SAME);
         if (equal.isPresent() && !file.has(Use.OPEN)) {
             return new JobFile.Equal(equal.get());
         }
         if (hasPath && (target.isEmpty() || proof.isShared(path, file.status()))) {
-            return new JobFile.Shared(path);
+            boolean isClosedToUser = file.has(Use.STREAM) && agent.call(Nr.ACCESS, path, W_OK) != 0;
+            return isClosedToUser
+                    ? refuse(file, inventory, Obstacle.STREAM, "was opened with rights that the job's user lacks")
+                    : new JobFile.Shared(path);
         }
-        if (file.has(Use.OUTSIDER) && (file.has(Use.WRITTEN) || !hasPath || file.status().uid() != 0)) {
-            return refuse(file, inventory, Obstacle.OUTSIDER, "is a local file that a process outside the job uses too");
+        if (file.has(Use.OUTSIDER)
+                && (file.has(Use.WRITTEN) || !hasPath || file.status().uid() != 0)) {
+            return refuse(
+                    file, inventory, Obstacle.OUTSIDER, "is a local file that a process outside the job uses too");
         }
         if (scratchPath.isPresent()) {
             return new JobFile.Local(scratchPath.get());
@@ -141,9 +166,19 @@ final class FileSources {
     private static JobFile refuse(UsedFile file, JobInventory inventory, Obstacle kind, String cause) {
         String text = file.path() + " " + cause;
         if (!file.has(Use.STREAM)) {
-            inventory.findings().block(kind, file.pid(), text + "; keep the job's files on shared storage, or in a directory of its own in /tmp");
+            inventory
+                    .findings()
+                    .block(
+                            kind,
+                            file.pid(),
+                            text + "; keep the job's files on shared storage, or in a directory of its own in /tmp");
         } else if (inventory.scope().nohup()) {
-            inventory.findings().warn(Obstacle.STREAM, file.pid(), text + "; output continues in " + inventory.scope().outputName());
+            inventory
+                    .findings()
+                    .warn(
+                            Obstacle.STREAM,
+                            file.pid(),
+                            text + "; output continues in " + inventory.scope().outputName());
             inventory.free(file);
         } else {
             inventory.findings().block(Obstacle.STREAM, file.pid(), text + "; free the job from it with --nohup");

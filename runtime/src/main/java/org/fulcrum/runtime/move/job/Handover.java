@@ -1,17 +1,17 @@
 package org.fulcrum.runtime.move.job;
 
 import java.io.IOException;
-import org.slf4j.LoggerFactory;
 import java.util.Optional;
 import java.util.Set;
-import org.fulcrum.runtime.linux.job.FrozenCopy;
-import org.fulcrum.runtime.log.Failures;
-import org.fulcrum.runtime.linux.job.ProcessId;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.linux.job.FrozenCopy;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
-import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's part of one move, from its first record until its copy of the job runs or is gone. {@link JobHandover}
@@ -29,9 +29,9 @@ final class Handover {
     private volatile boolean attended;
     private volatile boolean ended;
     private volatile Optional<String> doubt = Optional.empty();
-private String loggedDoubt = "";
+    private String loggedDoubt = "";
 
-/**
+    /**
      * Creates the handover of a stored record.
      *
      * @param attended whether the move's own thread still works with the copy
@@ -42,18 +42,29 @@ private String loggedDoubt = "";
         this.record = record;
         this.attended = attended;
         this.onEnd = onEnd;
-        copy = new FrozenCopy(context.settings().runDirectory().resolve("frozen-jobs").resolve(record.moveId()));
+        copy = new FrozenCopy(
+                context.settings().runDirectory().resolve("frozen-jobs").resolve(record.moveId()));
     }
 
-    MoveRecord record() { return record; }
+    MoveRecord record() {
+        return record;
+    }
 
-    FrozenCopy copy() { return copy; }
+    FrozenCopy copy() {
+        return copy;
+    }
 
-    boolean isAttended() { return attended; }
+    boolean isAttended() {
+        return attended;
+    }
 
-    boolean hasEnded() { return ended; }
+    boolean hasEnded() {
+        return ended;
+    }
 
-    Optional<String> doubt() { return doubt; }
+    Optional<String> doubt() {
+        return doubt;
+    }
 
     /** Keeps a process and its descendants from leaving this node one by one. */
     void claim(ProcessId process) {
@@ -63,8 +74,6 @@ private String loggedDoubt = "";
     boolean claims(ProcessId process) {
         return claimed.contains(process) || record.copy().keeper().equals(process);
     }
-
-    
 
     /** Stores that the move's own thread has done its part. At the old home, this is the commit. */
     synchronized void succeed(Job here, MoveRecord.Copy facts) throws IOException {
@@ -85,7 +94,9 @@ private String loggedDoubt = "";
         attempt(() -> enter(record.state().afterFailure()));
     }
 
-    /** Acts on the state of the other node, unless the move's own thread still works. Returns the state of this node. */
+    /**
+     * Acts on the state of the other node, unless the move's own thread still works. Returns the state of this node.
+     */
     synchronized JobHandover answer(JobHandover peer) {
         if (!attended) {
             attempt(() -> enter(record.state().unattended(copy.isWhole()).afterReport(peer)));
@@ -99,12 +110,18 @@ private String loggedDoubt = "";
         return ended;
     }
 
-    /** Exchanges the states with the other node. Holds no lock meanwhile, because that node may ask at the same time. */
+    /**
+     * Exchanges the states with the other node. Holds no lock meanwhile, because that node may ask at the same time.
+     */
     void exchange(JobLink link) throws IOException {
-        JobHandover peer = link.ask(new JobMessage.Report(record.moveId(), record.state()), JobMessage.Report.class).state();
+        JobHandover peer = link.ask(new JobMessage.Report(record.moveId(), record.state()), JobMessage.Report.class)
+                .state();
         doubt = Optional.empty();
         if (!answer(peer).isFinal() && doubt.isEmpty()) {
-            noteDoubt(record.peer() + (peer == JobHandover.UNKNOWN ? " has no record of the move" : " has not decided yet; see its log"));
+            noteDoubt(record.peer()
+                    + (peer == JobHandover.UNKNOWN
+                            ? " has no record of the move"
+                            : " has not decided yet; see its log"));
         }
     }
 
@@ -125,13 +142,15 @@ private String loggedDoubt = "";
         }
     }
 
-    
-
     synchronized void noteDoubt(String cause) {
         doubt = Optional.of(cause);
         if (!ended && !cause.equals(loggedDoubt)) {
             loggedDoubt = cause;
-            LOG.warn(LogEvent.MOVE_FAILED, "the move of job {} has not ended, trying again every second: {}", record.job().id(), cause);
+            LOG.warn(
+                    LogEvent.MOVE_FAILED,
+                    "the move of job {} has not ended, trying again every second: {}",
+                    record.job().id(),
+                    cause);
         }
     }
 

@@ -1,16 +1,16 @@
 package org.fulcrum.runtime.move.job;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import org.fulcrum.runtime.core.residency.JobHandover;
-import java.util.Collection;
-import java.util.function.Supplier;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.core.residency.JobHandover;
 
 /** The moves of jobs that have not ended on this node, at most one per job. Thread-safe. */
 final class Handovers {
@@ -45,7 +45,8 @@ final class Handovers {
     Handover begin(MoveRecord record) throws IOException {
         Handover handover = new Handover(context, records, record, true, this::end);
         synchronized (this) {
-            if (ofJob(record.job().id()).isPresent() || records.get(record.moveId()).isPresent()) {
+            if (ofJob(record.job().id()).isPresent()
+                    || records.get(record.moveId()).isPresent()) {
                 throw new IOException("another move of the job has not ended on " + context.self());
             }
             byMove.put(record.moveId(), handover);
@@ -77,7 +78,10 @@ final class Handovers {
             handover.leave();
         }
         if (!handover.continueAlone()) {
-            Thread.ofPlatform().daemon().name("handover " + handover.record().job().id()).start(() -> askUntilEnded(handover));
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("handover " + handover.record().job().id())
+                    .start(() -> askUntilEnded(handover));
         }
     }
 
@@ -95,7 +99,9 @@ final class Handovers {
     /** Acts on the report of another node, and returns the state of this node. */
     JobHandover answer(JobMessage.Report report) {
         Handover handover = byMove.get(report.moveId());
-        return handover != null ? handover.answer(report.state()) : records.get(report.moveId()).map(MoveRecord::state).orElse(JobHandover.UNKNOWN);
+        return handover != null
+                ? handover.answer(report.state())
+                : records.get(report.moveId()).map(MoveRecord::state).orElse(JobHandover.UNKNOWN);
     }
 
     Collection<Handover> all() {
@@ -103,7 +109,9 @@ final class Handovers {
     }
 
     Optional<Handover> ofJob(String jobId) {
-        return all().stream().filter(handover -> handover.record().job().id().equals(jobId)).findFirst();
+        return all().stream()
+                .filter(handover -> handover.record().job().id().equals(jobId))
+                .findFirst();
     }
 
     /** Does short work while no move of a job can begin. Returns empty if a move has not ended within the timeout. */

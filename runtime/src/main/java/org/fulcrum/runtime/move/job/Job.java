@@ -12,8 +12,17 @@ package org.fulcrum.runtime.move.job;
  * @param firstStartTicks start of that process on this node, in clock ticks since boot
  * @param keeperPid pid of the job's keeper on this node; 0 at the first home
  */
-public record Job(String id, String name, String command, int uid, String user, long startedMillis, long epoch,
-        int firstPid, long firstStartTicks, int keeperPid) {
+public record Job(
+        String id,
+        String name,
+        String command,
+        int uid,
+        String user,
+        long startedMillis,
+        long epoch,
+        int firstPid,
+        long firstStartTicks,
+        int keeperPid) {
     /** Returns this job as its next home sees it. */
     Job atNewHome(int pid, long startTicks, int keeper) {
         return new Job(id, name, command, uid, user, startedMillis, epoch + 1, pid, startTicks, keeper);

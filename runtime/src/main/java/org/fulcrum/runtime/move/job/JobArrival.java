@@ -1,45 +1,49 @@
 package org.fulcrum.runtime.move.job;
 
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import java.io.IOException;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
-import org.fulcrum.runtime.wire.ImageCodec;
-import org.fulcrum.runtime.linux.job.NewFiles;
-import org.fulcrum.runtime.wire.Frames;
-import org.fulcrum.runtime.linux.job.NewMember;
-import org.fulcrum.runtime.linux.net.FrameStream;
-import org.fulcrum.runtime.abi.VdsoImage;
-import org.fulcrum.runtime.linux.job.SharingProof;
-import org.fulcrum.postal.codec.FrameReader;
-import org.fulcrum.runtime.linux.job.FrozenCopy;
-import java.util.concurrent.TimeUnit;
-import org.fulcrum.runtime.platform.job.JobImage;
-import org.fulcrum.runtime.linux.job.NewFamily;
-import org.fulcrum.runtime.abi.Nr;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
-import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
-import java.util.List;
-import org.fulcrum.runtime.wire.StreamServer;
-import org.fulcrum.runtime.linux.job.ProcessId;
-import java.util.Objects;
-import org.fulcrum.runtime.core.residency.JobHandover;
-import java.util.ArrayList;
-import org.fulcrum.runtime.linux.net.StreamSocket;
-import org.fulcrum.runtime.platform.CapturedProcess;
-import org.fulcrum.runtime.guest.MemoryPromises;
-import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.platform.job.FamilyPlan;
-import org.fulcrum.runtime.linux.agent.Agent;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
-import org.fulcrum.runtime.api.Verdict;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
-import org.fulcrum.runtime.api.Reason;
-import org.jspecify.annotations.Nullable;
-import org.fulcrum.runtime.platform.job.Obstacle;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
-/** Answers the questions about one job, and builds the job if its old home sends it. Runs on the connection's thread. */
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.VdsoImage;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.guest.MemoryPromises;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.job.FrozenCopy;
+import org.fulcrum.runtime.linux.job.NewFamily;
+import org.fulcrum.runtime.linux.job.NewFiles;
+import org.fulcrum.runtime.linux.job.NewMember;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.job.SharingProof;
+import org.fulcrum.runtime.linux.job.StaleCaches;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.job.FamilyPlan;
+import org.fulcrum.runtime.platform.job.JobImage;
+import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.wire.Frames;
+import org.fulcrum.runtime.wire.ImageCodec;
+import org.fulcrum.runtime.wire.StreamServer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the questions about one job, and builds the job if its old home sends it. Runs on the connection's thread.
+ */
 final class JobArrival implements AutoCloseable {
     /** Timeout for the next message before the image, in milliseconds. Processes may have to come home meanwhile. */
     private static final int PREPARATION_TIMEOUT_MILLIS = 600_000;
@@ -70,9 +74,13 @@ final class JobArrival implements AutoCloseable {
         while (continues) {
             switch (link.receive(JobMessage.class)) {
                 case JobMessage.Offer again -> continues = admit(again);
-                case JobMessage.FindLock lock -> link.send(new JobMessage.Found(SharingProof.findsLock(agent(), lock.path(), lock.offset())));
-                case JobMessage.Compare compare -> link.send(new JobMessage.Compared(
-                        compare.files().stream().map(file -> NewFiles.compare(agent(), context.moves().hashes(), file)).toList()));
+                case JobMessage.FindLock lock ->
+                    link.send(new JobMessage.Found(SharingProof.findsLock(agent(), lock.path(), lock.offset())));
+                case JobMessage.Compare compare ->
+                    link.send(new JobMessage.Compared(compare.files().stream()
+                            .map(file ->
+                                    NewFiles.compare(agent(), context.moves().hashes(), file))
+                            .toList()));
                 case JobMessage.Begin begin -> begin(begin);
                 case JobMessage.Build build -> {
                     link.stream().socket().timeout(JobLink.STEP_TIMEOUT_MILLIS);
@@ -87,8 +95,11 @@ final class JobArrival implements AutoCloseable {
     /** A later offer changes only the memory and the processor features. */
     private boolean admit(JobMessage.Offer latest) throws IOException {
         promises.forEach(MemoryPromises.Promise::close);
-        List<Reason> reasons = new ArrayList<>(context.admission().admitJob(latest.bytes(), latest.cpu(), promises::add));
-        context.rootBlocker().or(() -> context.home().refusal(offer.job()).map(Obstacle.REFUSED::blocker)).ifPresent(reasons::add);
+        List<Reason> reasons =
+                new ArrayList<>(context.admission().admitJob(latest.bytes(), latest.cpu(), promises::add));
+        context.rootBlocker()
+                .or(() -> context.home().refusal(offer.job()).map(Obstacle.REFUSED::blocker))
+                .ifPresent(reasons::add);
         if (offer.user().uid() != offer.job().uid()) {
             reasons.add(Obstacle.REFUSED.blocker("the job and its processes have different users"));
         }
@@ -111,10 +122,17 @@ final class JobArrival implements AutoCloseable {
     }
 
     private void begin(JobMessage.Begin begin) throws IOException {
-        handover = handovers.begin(new MoveRecord(begin.moveId(), JobHandover.BUILDING, offer.from(), offer.job().atNewHome(0, 0, 0), offer.user(),
-                begin.terms(), MoveRecord.Copy.of(ProcessId.NONE, List.of())));
+        handover = handovers.begin(new MoveRecord(
+                begin.moveId(),
+                JobHandover.BUILDING,
+                offer.from(),
+                offer.job().atNewHome(0, 0, 0),
+                offer.user(),
+                begin.terms(),
+                MoveRecord.Copy.of(ProcessId.NONE, List.of())));
         StreamServer server = context.moves().server();
-        link.send(new JobMessage.Begun(server.issueToken(Frames.PURPOSE_PAGES, server.holderAt(link.stream()), JobLink.STEP_TIMEOUT_MILLIS, pages::complete)));
+        link.send(new JobMessage.Begun(server.issueToken(
+                Frames.PURPOSE_PAGES, server.holderAt(link.stream()), JobLink.STEP_TIMEOUT_MILLIS, pages::complete)));
     }
 
     private void receive(JobMessage.Build build, Handover begun) throws IOException {
@@ -123,7 +141,8 @@ final class JobArrival implements AutoCloseable {
             throw new IOException("this node has other scratch directories");
         }
         String moveId = begun.record().moveId();
-        try (NewFamily family = new NewFamily(root(), image, offer.user(), build.clocks()); DescriptorPool pool = new DescriptorPool()) {
+        try (NewFamily family = new NewFamily(root(), image, offer.user(), build.clocks());
+                DescriptorPool pool = new DescriptorPool()) {
             ProcessId keeper = ProcessId.of(family.agent(FamilyPlan.KEEPER).localPid());
             begun.claim(keeper);
             family.mount(moveId);
@@ -131,28 +150,44 @@ final class JobArrival implements AutoCloseable {
             ProcessId first = ProcessId.of(family.agent(image.firstPid()).localPid());
             List<FrozenCopy.Locks> locks = buildMembers(build, family, begun.copy());
             NativeMemory path = NativeMemory.ofString(records.statusFile(moveId).toString());
-            int status = pool.add(RUNTIME.require("creating the job's status file", Nr.OPEN, path.get(0, (int) path.size()), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+            int status = pool.add(RUNTIME.require(
+                    "creating the job's status file",
+                    Nr.OPEN,
+                    path.get(0, (int) path.size()),
+                    O_WRONLY | O_CREAT | O_CLOEXEC,
+                    0600));
             // The record comes first, so that no keeper outlives the runtime without one.
-            begun.succeed(offer.job().atNewHome(first.pid(), first.startTicks(), keeper.pid()), MoveRecord.Copy.of(keeper, locks));
+            begun.succeed(
+                    offer.job().atNewHome(first.pid(), first.startTicks(), keeper.pid()),
+                    MoveRecord.Copy.of(keeper, locks));
             family.keep(status);
         }
         context.reached(JobFaultPoint.JOB_PREPARED);
-        JobHandover oldHome = link.ask(new JobMessage.Done(), JobMessage.Report.class).state();
+        JobHandover oldHome =
+                link.ask(new JobMessage.Done(), JobMessage.Report.class).state();
         begun.leave();
         link.send(new JobMessage.Report(moveId, begun.answer(oldHome)));
     }
 
-    private List<FrozenCopy.Locks> buildMembers(JobMessage.Build build, NewFamily family, FrozenCopy copy) throws IOException {
+    private List<FrozenCopy.Locks> buildMembers(JobMessage.Build build, NewFamily family, FrozenCopy copy)
+            throws IOException {
         List<FrozenCopy.Locks> locks = new ArrayList<>();
         VdsoImage vdso = new VdsoImage(build.vdso());
-        try (NewFiles files = new NewFiles(family.startUserAgent(), build.image(), context.moves().hashes())) {
+        try (NewFiles files = new NewFiles(
+                family.startUserAgent(), build.image(), context.moves().hashes())) {
+            StaleCaches.drop(agent(), build.image(), offer.job().startedMillis());
             files.create(link::receiveFile);
             context.reached(JobFaultPoint.JOB_FILES_CREATED);
             link.send(new JobMessage.Done());
-            StreamSocket socket = pages.copy().orTimeout(JobLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join().socket();
+            StreamSocket socket = pages.copy()
+                    .orTimeout(JobLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                    .join()
+                    .socket();
             for (JobImage.Member member : build.image().members()) {
-                CapturedProcess captured = ImageCodec.capturedProcess(new FrameReader(link.receive(JobMessage.MemberImage.class).captured()));
-                try (NewMember process = new NewMember(family.agent(member.pid()), member, offer.user(), files, captured, vdso)) {
+                CapturedProcess captured = ImageCodec.capturedProcess(new FrameReader(
+                        link.receive(JobMessage.MemberImage.class).captured()));
+                try (NewMember process =
+                        new NewMember(family.agent(member.pid()), member, offer.user(), files, captured, vdso)) {
                     ProcessId id = ProcessId.of(process.localPid());
                     process.receiveMemory(socket);
                     copy.recordOf(id).saveUndo(process.complete(build.rawLeadNanos()));

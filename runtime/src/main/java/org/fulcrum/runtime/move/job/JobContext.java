@@ -1,34 +1,40 @@
 package org.fulcrum.runtime.move.job;
 
 import java.io.IOException;
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import org.fulcrum.runtime.api.OperatorException;
-import java.util.Optional;
-import org.fulcrum.runtime.wire.Frames;
 import java.net.InetSocketAddress;
-import org.fulcrum.runtime.move.process.ManagedProcesses;
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.rules.Admission;
-import java.util.function.IntFunction;
-import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.security.Identity;
-import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.move.rules.EngineSettings;
-import org.fulcrum.runtime.platform.job.JobUser;
-import org.fulcrum.runtime.move.steps.MoveContext;
 import java.util.List;
-import org.fulcrum.runtime.api.Reason;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.fulcrum.runtime.move.rules.Admission;
+import org.fulcrum.runtime.move.rules.EngineSettings;
+import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.platform.DefaultPaths;
+import org.fulcrum.runtime.platform.job.JobUser;
 import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.wire.Frames;
 
 /**
  * The parts of a node that all moves of jobs use.
  *
  * @param bringHome starts the homecoming of a process
  */
-record JobContext(EngineSettings settings, MoveContext moves, Admission admission, ManagedProcesses processes,
-        IntFunction<CompletableFuture<MoveResult>> bringHome, Agent.Programs programs, JobHome home) {
+record JobContext(
+        EngineSettings settings,
+        MoveContext moves,
+        Admission admission,
+        ManagedProcesses processes,
+        IntFunction<CompletableFuture<MoveResult>> bringHome,
+        Agent.Programs programs,
+        JobHome home) {
     /** A job gets private versions of these directories, unless both nodes share them. */
     static final List<String> SCRATCH_DIRECTORIES = List.of("/tmp", "/var/tmp", "/dev/shm");
 
@@ -42,7 +48,13 @@ record JobContext(EngineSettings settings, MoveContext moves, Admission admissio
 
     JobLink connect(String node) throws IOException {
         InetSocketAddress port = streamPort(node);
-        return new JobLink(moves.server().client().open(port.getHostString(), port.getPort(), Identity.node(settings.site(), node), Frames.PURPOSE_JOB_MOVE));
+        return new JobLink(moves.server()
+                .client()
+                .open(
+                        port.getHostString(),
+                        port.getPort(),
+                        Identity.node(settings.site(), node),
+                        Frames.PURPOSE_JOB_MOVE));
     }
 
     /** Starts an agent that sees the files of this node, or with a keeper those of its job. */
@@ -60,7 +72,8 @@ record JobContext(EngineSettings settings, MoveContext moves, Admission admissio
 
     /** Returns why this node can neither send nor receive jobs. */
     Optional<Reason> rootBlocker() {
-        return DefaultPaths.uid() == 0 ? Optional.empty()
+        return DefaultPaths.uid() == 0
+                ? Optional.empty()
                 : Optional.of(Obstacle.REFUSED.blocker(self() + " runs without root, so it cannot move whole jobs"));
     }
 

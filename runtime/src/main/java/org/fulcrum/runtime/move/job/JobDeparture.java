@@ -1,28 +1,28 @@
 package org.fulcrum.runtime.move.job;
 
 import java.io.IOException;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.locks.LockSupport;
-import org.fulcrum.runtime.move.process.MoveFailed;
-import org.fulcrum.runtime.wire.Frames;
-import java.time.Duration;
-import org.fulcrum.runtime.linux.net.FrameStream;
-import java.util.Set;
-import java.util.List;
-import java.util.HexFormat;
-import java.security.SecureRandom;
-import org.fulcrum.runtime.linux.job.ProcessId;
-import org.fulcrum.runtime.core.residency.JobHandover;
-import org.fulcrum.runtime.linux.net.StreamSocket;
-import org.fulcrum.runtime.api.OperatorException;
 import java.net.InetSocketAddress;
-import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.runtime.api.Verdict;
-import org.slf4j.Logger;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.api.MoveCost;
-import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.wire.Frames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The move of a job, at its old home. */
 final class JobDeparture {
@@ -43,7 +43,8 @@ final class JobDeparture {
     private long resumedNanos;
     private long pageBytes;
 
-    JobDeparture(JobContext context, Handovers handovers, Job job, String node, JobLink link, JobExamination examination) {
+    JobDeparture(
+            JobContext context, Handovers handovers, Job job, String node, JobLink link, JobExamination examination) {
         this.context = context;
         this.handovers = handovers;
         this.job = job;
@@ -77,12 +78,21 @@ final class JobDeparture {
             handovers.finish(handover);
         }
         if (handovers.betweenMoves(job.id(), DOUBT_TIMEOUT, () -> true).isEmpty() && !handover.hasEnded()) {
-            throw new OperatorException("in-doubt", "job " + job.id() + " stays frozen until its move to " + node + " has ended: "
-                    + handover.doubt().orElse(node + " does not answer") + "; if that machine never returns, use `fulcrum resolve`");
+            throw new OperatorException(
+                    "in-doubt",
+                    "job " + job.id() + " stays frozen until its move to " + node + " has ended: "
+                            + handover.doubt().orElse(node + " does not answer")
+                            + "; if that machine never returns, use `fulcrum resolve`");
         }
         long endNanos = System.nanoTime();
-        return handover.record().state() == JobHandover.KEPT ? failure : new MoveResult.Moved(new MoveCost(
-                context.self(), node, pageBytes + link.contentBytes(), (endNanos - startNanos) / 1e6, ((resumedNanos == 0 ? endNanos : resumedNanos) - frozenNanos) / 1e6));
+        return handover.record().state() == JobHandover.KEPT
+                ? failure
+                : new MoveResult.Moved(new MoveCost(
+                        context.self(),
+                        node,
+                        pageBytes + link.contentBytes(),
+                        (endNanos - startNanos) / 1e6,
+                        ((resumedNanos == 0 ? endNanos : resumedNanos) - frozenNanos) / 1e6));
     }
 
     private static MoveResult rolledBack(String cause) {
@@ -90,22 +100,40 @@ final class JobDeparture {
     }
 
     private static List<Reason> blockers(List<Reason> reasons) {
-        return reasons.stream().filter(reason -> reason.severity() == Reason.Severity.BLOCKER).toList();
+        return reasons.stream()
+                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                .toList();
     }
 
     private MoveRecord firstRecord() {
         String moveId = job.id() + "-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
-        ProcessTerms terms = context.managed(job.firstPid()).map(process -> process.snapshot().terms()).orElse(ProcessTerms.DEFAULT);
+        ProcessTerms terms = context.managed(job.firstPid())
+                .map(process -> process.snapshot().terms())
+                .orElse(ProcessTerms.DEFAULT);
         ProcessId keeper = job.keeperPid() == 0 ? ProcessId.NONE : ProcessId.of(job.keeperPid());
-        return new MoveRecord(moveId, JobHandover.FROZEN, node, job, examination.agent().user(), terms, MoveRecord.Copy.of(keeper, List.of()));
+        return new MoveRecord(
+                moveId,
+                JobHandover.FROZEN,
+                node,
+                job,
+                examination.agent().user(),
+                terms,
+                MoveRecord.Copy.of(keeper, List.of()));
     }
 
     /** Freezes and sends the job, and records the commit. Returns the blockers if the frozen job cannot move. */
     private List<Reason> send(Handover handover) throws IOException, MoveFailed {
         new JobFreeze(context, handover).gather();
-        String token = link.ask(new JobMessage.Begin(handover.record().moveId(), handover.record().terms()), JobMessage.Begun.class).pagesToken();
+        String token = link.ask(
+                        new JobMessage.Begin(
+                                handover.record().moveId(), handover.record().terms()),
+                        JobMessage.Begun.class)
+                .pagesToken();
         InetSocketAddress port = context.streamPort(node);
-        try (FrameStream pages = context.moves().server().client().open(port.getHostString(), port.getPort(), token, Frames.PURPOSE_PAGES)) {
+        try (FrameStream pages = context.moves()
+                .server()
+                .client()
+                .open(port.getHostString(), port.getPort(), token, Frames.PURPOSE_PAGES)) {
             for (int attempt = 1; ; attempt++) {
                 List<Reason> blockers = freezeAndSend(handover, pages.socket());
                 if (attempt == MAX_FREEZES || blockers.stream().noneMatch(JobExamination::isBusy)) {
@@ -138,7 +166,13 @@ final class JobDeparture {
                     context.reached(JobFaultPoint.JOB_SENT);
                     JobMessage unusedPrepared = link.receive(JobMessage.Done.class);
                     freeze.leaveWaiting();
-                    handover.succeed(job, new MoveRecord.Copy(handover.record().copy().keeper(), sender.locks(), sender.pendingSignals(), job.keeperPid() == 0 ? found.scratch() : List.of()));
+                    handover.succeed(
+                            job,
+                            new MoveRecord.Copy(
+                                    handover.record().copy().keeper(),
+                                    sender.locks(),
+                                    sender.pendingSignals(),
+                                    job.keeperPid() == 0 ? found.scratch() : List.of()));
                 }
                 return blockers;
             }
@@ -149,7 +183,8 @@ final class JobDeparture {
         context.reached(JobFaultPoint.JOB_HANDED_OVER);
         handover.leave();
         MoveRecord record = handover.record();
-        JobHandover peer = link.ask(new JobMessage.Report(record.moveId(), record.state()), JobMessage.Report.class).state();
+        JobHandover peer = link.ask(new JobMessage.Report(record.moveId(), record.state()), JobMessage.Report.class)
+                .state();
         resumedNanos = peer.runs() ? System.nanoTime() : 0;
         JobHandover unusedState = handover.answer(peer);
     }

@@ -1,33 +1,33 @@
 package org.fulcrum.runtime.move.job;
 
-import org.fulcrum.runtime.platform.job.JobFile;
-import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.linux.agent.UserAgent;
 import java.io.IOException;
-import java.util.stream.Collectors;
-import java.util.Optional;
-import org.fulcrum.runtime.linux.inventory.JobInventory;
-import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
-import java.util.Set;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import org.fulcrum.runtime.linux.inventory.MemberChecks;
-import org.fulcrum.runtime.move.rules.PauseEstimate;
-import org.fulcrum.runtime.platform.job.JobUser;
-import java.util.List;
-import org.fulcrum.runtime.linux.inventory.ScratchListing;
-import org.fulcrum.runtime.linux.job.ProcessId;
 import java.util.ArrayList;
-import org.fulcrum.runtime.linux.sys.JobUnits;
-import org.fulcrum.runtime.linux.inventory.JobFindings;
-import org.fulcrum.runtime.move.rules.Preflight;
-import org.fulcrum.runtime.linux.inventory.JobScope;
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.platform.job.ScratchEntry;
-import org.fulcrum.runtime.api.Verdict;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.inventory.JobFindings;
+import org.fulcrum.runtime.linux.inventory.JobInventory;
+import org.fulcrum.runtime.linux.inventory.JobScope;
+import org.fulcrum.runtime.linux.inventory.MemberChecks;
+import org.fulcrum.runtime.linux.inventory.ScratchListing;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.sys.JobUnits;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.rules.PauseEstimate;
+import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
+import org.fulcrum.runtime.platform.job.JobFile;
+import org.fulcrum.runtime.platform.job.JobUser;
 import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /** Examines a job and a possible new home, before the freeze and again after it. Used by one thread. */
 final class JobExamination implements AutoCloseable {
@@ -60,9 +60,17 @@ final class JobExamination implements AutoCloseable {
 
         /** Returns the size of the files that must be copied, or of those among them that are memory. */
         long fileBytes(boolean onlyMemory) {
-            return scratch.stream().filter(entry -> entry.hasContent() && (!onlyMemory || FileCalls.isIn(entry.path(), "/dev/shm"))).mapToLong(ScratchEntry::size).sum()
-                    + inventory.files().stream().filter(file -> onlyMemory ? files.get(file.index()) instanceof JobFile.Memory : files.get(file.index()).isCopied())
-                            .mapToLong(file -> file.status().usedBytes()).sum();
+            return scratch.stream()
+                            .filter(entry ->
+                                    entry.hasContent() && (!onlyMemory || FileCalls.isIn(entry.path(), "/dev/shm")))
+                            .mapToLong(ScratchEntry::size)
+                            .sum()
+                    + inventory.files().stream()
+                            .filter(file -> onlyMemory
+                                    ? files.get(file.index()) instanceof JobFile.Memory
+                                    : files.get(file.index()).isCopied())
+                            .mapToLong(file -> file.status().usedBytes())
+                            .sum();
         }
 
         @Override
@@ -99,9 +107,12 @@ final class JobExamination implements AutoCloseable {
         long bytes = 0;
         for (int pid : members) {
             Preflight.Findings findings = Preflight.examineMember(pid);
-            Optional<ManagedProcess> away = context.managed(pid).filter(process -> process.state().needsHost());
+            Optional<ManagedProcess> away =
+                    context.managed(pid).filter(process -> process.state().needsHost());
             reasons.addAll(away.isPresent() ? List.of() : findings.reasons());
-            bytes += away.flatMap(process -> process.snapshot().lastMove()).map(MoveCost::bytes).orElse(findings.bytes());
+            bytes += away.flatMap(process -> process.snapshot().lastMove())
+                    .map(MoveCost::bytes)
+                    .orElse(findings.bytes());
         }
         if (members.size() > MAX_PROCESSES) {
             reasons.add(Obstacle.PROCESS.blocker("the job has more than " + MAX_PROCESSES + " processes"));
@@ -111,7 +122,9 @@ final class JobExamination implements AutoCloseable {
         boolean isAccepted = Verdict.of(answer, 0, 0).possible();
         for (int attempt = 1; isAccepted; attempt++) {
             try (Result result = examine(context.home().members(job), waitsForHashes && attempt == 1)) {
-                List<Reason> lasting = result.reasons().stream().filter(reason -> !isBusy(reason)).toList();
+                List<Reason> lasting = result.reasons().stream()
+                        .filter(reason -> !isBusy(reason))
+                        .toList();
                 if (attempt == ATTEMPTS || Verdict.of(lasting, 0, 0).possible()) {
                     reasons.addAll(lasting);
                     bytes += result.fileBytes(false);
@@ -119,7 +132,10 @@ final class JobExamination implements AutoCloseable {
                 }
             }
         }
-        return Verdict.of(reasons.stream().distinct().toList(), bytes, new PauseEstimate().millis(bytes) + MILLIS_PER_PROCESS * members.size());
+        return Verdict.of(
+                reasons.stream().distinct().toList(),
+                bytes,
+                new PauseEstimate().millis(bytes) + MILLIS_PER_PROCESS * members.size());
     }
 
     /** Asks the target whether it accepts the job with this much memory. */
@@ -128,25 +144,44 @@ final class JobExamination implements AutoCloseable {
             return List.of();
         }
         CpuFeatures all = context.settings().cpu();
-        CpuFeatures withheld = members.stream().filter(pid -> ProcessId.of(pid).isAlive())
-                .map(pid -> context.managed(pid).filter(process -> process.away() != null).map(ManagedProcess::withheld).orElseGet(() -> WithheldCpuVariable.read(pid)))
+        CpuFeatures withheld = members.stream()
+                .filter(pid -> ProcessId.of(pid).isAlive())
+                .map(pid -> context.managed(pid)
+                        .filter(process -> process.away() != null)
+                        .map(ManagedProcess::withheld)
+                        .orElseGet(() -> WithheldCpuVariable.read(pid)))
                 .reduce(all, CpuFeatures::and);
-        Reservation.Cpu cpu = new Reservation.Cpu(all.without(withheld).words(), withheld.words(), options.allowsCpuMismatch());
-        return target.get().ask(new JobMessage.Offer(context.self(), job, agent.user(), cpu, bytes), JobMessage.Answer.class).reasons();
+        Reservation.Cpu cpu =
+                new Reservation.Cpu(all.without(withheld).words(), withheld.words(), options.allowsCpuMismatch());
+        return target.get()
+                .ask(new JobMessage.Offer(context.self(), job, agent.user(), cpu, bytes), JobMessage.Answer.class)
+                .reasons();
     }
 
     Result examine(Set<Integer> members, boolean waitsForHashes) throws IOException {
         int model = job.keeperPid() == 0 ? JobUnits.parent() : job.keeperPid();
-        JobScope scope = new JobScope(job.firstPid(), agent.user(), model, sources.scratchDirectories(), options.nohup(), "fulcrum-" + job.id() + ".out");
+        JobScope scope = new JobScope(
+                job.firstPid(),
+                agent.user(),
+                model,
+                sources.scratchDirectories(),
+                options.nohup(),
+                "fulcrum-" + job.id() + ".out");
         JobInventory inventory = JobInventory.of(members, scope);
         try {
             NodeTies.checkControlGroups(members, inventory.findings());
             NodeTies.checkSystemV(agent, job.startedMillis(), inventory.findings());
-            ScratchListing scratch = new ScratchListing(agent, inventory.files(), job.keeperPid() == 0 ? job.startedMillis() - START_TOLERANCE_MILLIS : 0);
+            ScratchListing scratch = new ScratchListing(
+                    agent, inventory.files(), job.keeperPid() == 0 ? job.startedMillis() - START_TOLERANCE_MILLIS : 0);
             scope.scratchDirectories().forEach(directory -> scratch.add(directory, directory));
             warnOfOlderFiles(scratch.leftBehind(), inventory.findings());
             sources.compare(inventory, waitsForHashes);
-            return new Result(inventory, scratch.entries(), inventory.files().stream().map(file -> sources.sourceOf(file, inventory, scratch)).toList());
+            return new Result(
+                    inventory,
+                    scratch.entries(),
+                    inventory.files().stream()
+                            .map(file -> sources.sourceOf(file, inventory, scratch))
+                            .toList());
         } catch (IOException | RuntimeException e) {
             inventory.close();
             throw e;
@@ -156,8 +191,12 @@ final class JobExamination implements AutoCloseable {
     private static void warnOfOlderFiles(List<String> paths, JobFindings findings) {
         if (!paths.isEmpty()) {
             String more = paths.size() > MAX_NAMED_FILES ? " and " + (paths.size() - MAX_NAMED_FILES) + " more" : "";
-            findings.warn(Obstacle.SCRATCH, 0, "these files of the user are older than the job, and stay behind: "
-                    + paths.stream().limit(MAX_NAMED_FILES).collect(Collectors.joining(", ")) + more + "; `touch` a file to take it along");
+            findings.warn(
+                    Obstacle.SCRATCH,
+                    0,
+                    "these files of the user are older than the job, and stay behind: "
+                            + paths.stream().limit(MAX_NAMED_FILES).collect(Collectors.joining(", ")) + more
+                            + "; `touch` a file to take it along");
         }
     }
 

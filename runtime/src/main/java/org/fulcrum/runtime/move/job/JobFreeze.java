@@ -1,27 +1,30 @@
 package org.fulcrum.runtime.move.job;
 
-import org.slf4j.LoggerFactory;
-import java.util.stream.Collectors;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import org.fulcrum.runtime.move.process.MoveFailed;
 import java.util.Optional;
 import java.util.Set;
-import java.util.Comparator;
-import org.fulcrum.runtime.core.residency.ResidencyMachine;
-import java.util.List;
-import java.util.LinkedHashMap;
-import org.fulcrum.runtime.linux.job.ProcessId;
-import org.fulcrum.runtime.linux.job.FrozenMember;
-import org.fulcrum.runtime.move.rules.Preflight;
-import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.rules.Finding;
-import org.slf4j.Logger;
-import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.api.MoveResult;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.core.residency.ResidencyMachine;
+import org.fulcrum.runtime.linux.job.FrozenMember;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.platform.job.Obstacle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Freezes all processes of a job, including those that it creates meanwhile. Closing resumes those that are still traced. */
+/**
+ * Freezes all processes of a job, including those that it creates meanwhile. Closing resumes those that are still
+ * traced.
+ */
 final class JobFreeze implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobFreeze.class);
     private static final int MAX_ROUNDS = 100;
@@ -69,13 +72,18 @@ final class JobFreeze implements AutoCloseable {
                 return members;
             }
             // Parents come first: after vfork(2), a parent stops only when its child has started a program.
-            Map<Integer, Long> depths = members.stream().collect(Collectors.toMap(pid -> pid, pid -> ProcessId.lineOf(pid).count()));
-            for (int pid : members.stream().sorted(Comparator.comparingLong(member -> depths.getOrDefault(member, 0L))).toList()) {
+            Map<Integer, Long> depths = members.stream()
+                    .collect(Collectors.toMap(
+                            pid -> pid, pid -> ProcessId.lineOf(pid).count()));
+            for (int pid : members.stream()
+                    .sorted(Comparator.comparingLong(member -> depths.getOrDefault(member, 0L)))
+                    .toList()) {
                 freezeProcess(ProcessId.of(pid));
             }
             earlier = members;
         }
-        throw new MoveFailed(Obstacle.BUSY.code(), "the job creates processes faster than they can be frozen; try again");
+        throw new MoveFailed(
+                Obstacle.BUSY.code(), "the job creates processes faster than they can be frozen; try again");
     }
 
     private void freezeProcess(ProcessId process) throws MoveFailed {
@@ -84,12 +92,16 @@ final class JobFreeze implements AutoCloseable {
         }
         handover.claim(process);
         bringHome(process.pid());
-        Optional<Reason> blocker = Preflight.examineMember(process.pid()).reasons().stream().filter(reason -> !Finding.TRACED.causes(reason)).findFirst();
+        Optional<Reason> blocker = Preflight.examineMember(process.pid()).reasons().stream()
+                .filter(reason -> !Finding.TRACED.causes(reason))
+                .findFirst();
         if (blocker.isPresent()) {
             throw new MoveFailed(blocker.get().code(), blocker.get().text());
         }
         try {
-            frozen.put(process.pid(), new FrozenMember(process.pid(), handover.copy().recordOf(process)));
+            frozen.put(
+                    process.pid(),
+                    new FrozenMember(process.pid(), handover.copy().recordOf(process)));
         } catch (RuntimeException e) {
             if (!process.awaitEnd(EXIT_TIMEOUT_MILLIS)) {
                 throw e;

@@ -1,9 +1,8 @@
 package org.fulcrum.runtime.move.job;
 
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.Set;
-
-import java.net.InetSocketAddress;
 
 /** The node, as moves of jobs see it. Implementations are thread-safe. */
 public interface JobHome {

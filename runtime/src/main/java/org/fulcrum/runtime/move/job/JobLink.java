@@ -1,22 +1,23 @@
 package org.fulcrum.runtime.move.job;
 
-import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import java.io.IOException;
-import org.fulcrum.runtime.abi.Errno;
-import org.fulcrum.runtime.wire.ImageCodec;
-import org.fulcrum.runtime.linux.net.FrameStream;
-import org.fulcrum.runtime.linux.agent.FileStatus;
-import org.fulcrum.postal.codec.FrameHeader;
-import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.wire.RecordCodec;
-import org.fulcrum.runtime.log.Failures;
-import org.fulcrum.runtime.linux.sys.Descriptors;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
-import org.fulcrum.runtime.platform.PageRun;
-import org.fulcrum.runtime.linux.pages.SharedPages;
-import org.fulcrum.runtime.linux.sys.Kernel;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+
+import java.io.IOException;
+import org.fulcrum.postal.codec.FrameHeader;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.pages.SharedPages;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.wire.ImageCodec;
+import org.fulcrum.runtime.wire.RecordCodec;
 import org.jspecify.annotations.Nullable;
 
 /** A connection that carries {@link JobMessage}s and the contents of files. Used by one thread. */
@@ -69,7 +70,8 @@ final class JobLink implements AutoCloseable {
             throw new PeerFailed(failed.cause());
         }
         if (!expected.isInstance(message)) {
-            throw new IOException("received " + message.getClass().getSimpleName() + " instead of " + expected.getSimpleName());
+            throw new IOException(
+                    "received " + message.getClass().getSimpleName() + " instead of " + expected.getSimpleName());
         }
         return expected.cast(message);
     }
@@ -121,7 +123,9 @@ final class JobLink implements AutoCloseable {
         }
         for (long offset = run.start(); offset < run.end(); ) {
             long wanted = Math.min(CONTENT_BYTES, run.end() - offset);
-            long got = Kernel.check(Kernel.call(Nr.PREAD64, fd, content.at(FrameHeader.BYTES), wanted, offset), "reading a file of the job");
+            long got = Kernel.check(
+                    Kernel.call(Nr.PREAD64, fd, content.at(FrameHeader.BYTES), wanted, offset),
+                    "reading a file of the job");
             if (got == 0) {
                 return;
             }
@@ -141,7 +145,14 @@ final class JobLink implements AutoCloseable {
         String action = "writing a copy of a file of the job";
         for (stream.receive(); stream.type() == CONTENT; stream.receive()) {
             for (long done = 0; done < stream.length(); ) {
-                done += Kernel.check(Kernel.call(Nr.PWRITE64, fd, stream.payloadAddress() + done, stream.length() - done, stream.sequence() + done), action);
+                done += Kernel.check(
+                        Kernel.call(
+                                Nr.PWRITE64,
+                                fd,
+                                stream.payloadAddress() + done,
+                                stream.length() - done,
+                                stream.sequence() + done),
+                        action);
             }
         }
         long size = received(JobMessage.FileEnd.class).size();

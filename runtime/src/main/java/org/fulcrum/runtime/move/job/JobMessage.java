@@ -1,15 +1,15 @@
 package org.fulcrum.runtime.move.job;
 
-import org.fulcrum.runtime.linux.sys.Clocks;
-import org.fulcrum.runtime.platform.job.JobImage;
-import org.fulcrum.runtime.platform.FileIdentity;
-import org.fulcrum.runtime.platform.job.JobUser;
 import java.util.List;
-import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.runtime.platform.job.ScratchEntry;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.job.JobImage;
+import org.fulcrum.runtime.platform.job.JobUser;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /** The messages on a connection for job moves (docs/job-moves.md). Their names and fields are part of the protocol. */
 public sealed interface JobMessage {
@@ -40,7 +40,10 @@ public sealed interface JobMessage {
     /** The frozen job. The contents of its files follow, and the answer to them is {@link Done}. */
     record Build(JobImage image, Clocks.Reading clocks, long rawLeadNanos, byte[] vdso) implements JobMessage {}
 
-    /** The image of the next process, whose pages follow on their own connection. The answer to the last is {@link Done}. */
+    /**
+     * The image of the next process, whose pages follow on their own connection. The answer to the last is
+     * {@link Done}.
+     */
     record MemberImage(byte[] captured) implements JobMessage {}
 
     /** Ends the content of a file. The size is negative if the file no longer exists. */
@@ -58,7 +61,10 @@ public sealed interface JobMessage {
     /** The job is not on the sender. The name of its next home is empty if the sender does not know it. */
     record Elsewhere(String node) implements JobMessage {}
 
-    /** The job's status of wait(2), and the scratch directories that still exist, with their entries. {@link Fetch} and {@link Done} follow. */
+    /**
+     * The job's status of wait(2), and the scratch directories that still exist, with their entries. {@link Fetch} and
+     * {@link Done} follow.
+     */
     record Ended(int waitStatus, List<String> directories, List<ScratchEntry> scratch) implements JobMessage {}
 
     /** Asks for the content of a scratch file. */

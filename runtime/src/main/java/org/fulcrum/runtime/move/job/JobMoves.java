@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.move.job;
 
 import java.util.List;
-import org.fulcrum.runtime.api.OperatorException;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.fulcrum.runtime.api.MoveResult;
-import java.util.Optional;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Verdict;
 
 /** Moves whole jobs from and to this node. Thread-safe. */

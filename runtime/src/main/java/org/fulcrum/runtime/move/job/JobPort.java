@@ -1,19 +1,21 @@
 package org.fulcrum.runtime.move.job;
 
 import java.io.IOException;
-import org.slf4j.LoggerFactory;
 import java.util.Optional;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.log.Failures;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Serves the connections that other nodes of the site open for job moves. The first message selects the service. */
 record JobPort(JobContext context, Handovers handovers, MoveRecords records) {
     private static final Logger LOG = LoggerFactory.getLogger(JobPort.class);
 
     void serve(FrameStream stream) throws IOException {
-        if (context.moves().server().isFromOtherSite(stream) || stream.peer().filter(peer -> !peer.isNode()).isPresent()) {
-            throw new IOException("only nodes of the local site may move jobs, not " + stream.peer().orElseThrow());
+        if (context.moves().server().isFromOtherSite(stream)
+                || stream.peer().filter(peer -> !peer.isNode()).isPresent()) {
+            throw new IOException("only nodes of the local site may move jobs, not "
+                    + stream.peer().orElseThrow());
         }
         try (JobLink link = new JobLink(stream)) {
             try {
@@ -47,9 +49,12 @@ record JobPort(JobContext context, Handovers handovers, MoveRecords records) {
     }
 
     private static void requireSender(JobLink link, Optional<String> node) throws IOException {
-        if (node.isPresent() && link.stream().peer().filter(peer -> !peer.name().equals(node.get())).isPresent()) {
+        if (node.isPresent()
+                && link.stream()
+                        .peer()
+                        .filter(peer -> !peer.name().equals(node.get()))
+                        .isPresent()) {
             throw new IOException("only " + node.get() + " may send this message");
         }
     }
 }
-

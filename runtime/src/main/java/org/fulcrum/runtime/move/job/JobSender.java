@@ -1,30 +1,31 @@
 package org.fulcrum.runtime.move.job;
 
-import org.fulcrum.runtime.platform.job.JobFile;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
-import org.fulcrum.runtime.linux.agent.UserAgent;
+
 import java.io.IOException;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
-import org.fulcrum.runtime.wire.ImageCodec;
-import org.fulcrum.runtime.linux.inventory.JobInventory;
-import org.fulcrum.runtime.linux.sys.Clocks;
-import org.fulcrum.runtime.linux.deputy.HomeProcess;
-import org.fulcrum.runtime.linux.job.FrozenCopy;
-import org.fulcrum.runtime.platform.job.JobImage;
-import org.fulcrum.runtime.abi.Nr;
-import java.util.List;
-import org.fulcrum.runtime.platform.job.MemberFiles;
-import org.fulcrum.runtime.linux.proc.Signals;
-import org.fulcrum.runtime.linux.job.ProcessId;
-import org.fulcrum.runtime.linux.job.FrozenMember;
 import java.util.ArrayList;
-import org.fulcrum.runtime.linux.sys.SignalInfo;
-import org.fulcrum.runtime.linux.net.StreamSocket;
-import org.fulcrum.runtime.platform.CapturedProcess;
+import java.util.List;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.inventory.JobInventory;
 import org.fulcrum.runtime.linux.inventory.JobScope;
-import org.fulcrum.runtime.platform.job.ScratchEntry;
-import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.inventory.UsedFile;
+import org.fulcrum.runtime.linux.job.FrozenCopy;
+import org.fulcrum.runtime.linux.job.FrozenMember;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.SignalInfo;
+import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.job.JobFile;
+import org.fulcrum.runtime.platform.job.JobImage;
+import org.fulcrum.runtime.platform.job.MemberFiles;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
+import org.fulcrum.runtime.wire.ImageCodec;
 
 /** Captures the frozen processes of a job, and sends them with their files. */
 final class JobSender {
@@ -44,34 +45,58 @@ final class JobSender {
         for (FrozenMember member : frozen) {
             MemberFiles files = inventory.filesOf(member.pid());
             CapturedProcess process = member.capture(files);
-            members.add(new Captured(member, process, new JobImage.Member(process.image().pid(), member.settings(), files)));
+            members.add(new Captured(
+                    member, process, new JobImage.Member(process.image().pid(), member.settings(), files)));
         }
     }
 
     long pageBytes() {
-        return members.stream().mapToLong(member -> member.process().pageRuns().bytes()).sum();
+        return members.stream()
+                .mapToLong(member -> member.process().pageRuns().bytes())
+                .sum();
     }
 
     List<FrozenCopy.Locks> locks() {
-        return members.stream().filter(m -> !m.member().files().locks().isEmpty())
-                .map(m -> new FrozenCopy.Locks(ProcessId.of(m.frozen().pid()), m.member().files().locks())).toList();
+        return members.stream()
+                .filter(m -> !m.member().files().locks().isEmpty())
+                .map(m -> new FrozenCopy.Locks(
+                        ProcessId.of(m.frozen().pid()), m.member().files().locks()))
+                .toList();
     }
 
     /** Returns the mask of the signals that move with the first process. */
     long pendingSignals() {
-        return first().process().image().allPending().mapToLong(info -> Signals.bit(SignalInfo.signal(info))).reduce(0, (a, b) -> a | b);
+        return first().process()
+                .image()
+                .allPending()
+                .mapToLong(info -> Signals.bit(SignalInfo.signal(info)))
+                .reduce(0, (a, b) -> a | b);
     }
 
     private Captured first() {
-        return members.stream().filter(member -> member.frozen().pid() == inventory.scope().firstPid()).findFirst().orElseThrow();
+        return members.stream()
+                .filter(member -> member.frozen().pid() == inventory.scope().firstPid())
+                .findFirst()
+                .orElseThrow();
     }
 
     void send(StreamSocket pages) throws IOException {
-        inventory.files().stream().filter(file -> file.has(UsedFile.Use.WRITTEN) && found.files().get(file.index()) instanceof JobFile.Shared).forEach(this::flush);
+        inventory.files().stream()
+                .filter(file ->
+                        file.has(UsedFile.Use.WRITTEN) && found.files().get(file.index()) instanceof JobFile.Shared)
+                .forEach(this::flush);
         JobScope scope = inventory.scope();
-        String directory = inventory.files().get(first().member().files().directory()).path();
-        JobImage image = new JobImage(first().member().pid(), inventory.family(), members.stream().map(Captured::member).toList(), found.files(),
-                inventory.openFiles(), scope.scratchDirectories(), found.scratch(), directory + "/" + scope.outputName());
+        String directory =
+                inventory.files().get(first().member().files().directory()).path();
+        JobImage image = new JobImage(
+                first().member().pid(),
+                inventory.family(),
+                members.stream().map(Captured::member).toList(),
+                found.files(),
+                inventory.openFiles(),
+                scope.scratchDirectories(),
+                found.scratch(),
+                directory + "/" + scope.outputName());
         link.send(new JobMessage.Build(image, Clocks.of(scope.firstPid()), Clocks.rawLeadNanos(), HomeProcess.vdso()));
         for (ScratchEntry entry : found.scratch()) {
             if (entry.hasContent()) {

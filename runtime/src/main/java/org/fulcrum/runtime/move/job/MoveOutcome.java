@@ -1,20 +1,21 @@
 package org.fulcrum.runtime.move.job;
 
-import org.fulcrum.runtime.linux.job.Stub;
-import java.io.IOException;
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
-import org.fulcrum.runtime.linux.agent.FileCalls;
-import org.fulcrum.runtime.linux.job.FrozenCopy;
-import java.util.List;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
-import org.fulcrum.runtime.linux.job.ProcessId;
-import org.fulcrum.runtime.api.OperatorException;
+
+import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.job.FrozenCopy;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.job.Stub;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Resumes or drops this node's copy of a job, as a final record says. A later runtime may repeat this. */
 record MoveOutcome(JobContext context, MoveRecords records, MoveRecord record, FrozenCopy copy) {
@@ -37,7 +38,8 @@ record MoveOutcome(JobContext context, MoveRecords records, MoveRecord record, F
         copy.resume();
         for (int pid : context.home().members(record.job())) {
             try {
-                ProcessKey unusedKey = context.processes().register(pid, 0, record.terms().asChange());
+                ProcessKey unusedKey =
+                        context.processes().register(pid, 0, record.terms().asChange());
             } catch (OperatorException ended) {
                 LOG.debug("process {} has ended just after its arrival", pid);
             }
@@ -50,7 +52,9 @@ record MoveOutcome(JobContext context, MoveRecords records, MoveRecord record, F
         List<ProcessId> processes = copy.processes();
         processes.forEach(process -> context.managed(process.pid()).ifPresent(context.processes()::removeEnded));
         if (record.hasStub()) {
-            List<ProcessId> others = processes.stream().filter(process -> !process.equals(record.firstProcess())).toList();
+            List<ProcessId> others = processes.stream()
+                    .filter(process -> !process.equals(record.firstProcess()))
+                    .toList();
             others.forEach(process -> process.signal(SIGKILL));
             startStub();
             others.forEach(process -> process.awaitEnd(EXIT_TIMEOUT_MILLIS));
@@ -61,9 +65,19 @@ record MoveOutcome(JobContext context, MoveRecords records, MoveRecord record, F
 
     private void startStub() throws IOException {
         try {
-            copy.attach(record.firstProcess(), process -> Stub.replace(process, context.programs().keeper(), record.job().id(), record.copy().movedSignals()));
+            copy.attach(
+                    record.firstProcess(),
+                    process -> Stub.replace(
+                            process,
+                            context.programs().keeper(),
+                            record.job().id(),
+                            record.copy().movedSignals()));
         } catch (RuntimeException e) {
-            LOG.warn(LogEvent.INTERNAL_ERROR, "job {} gets no stub, so its caller sees it as killed", record.job().id(), e);
+            LOG.warn(
+                    LogEvent.INTERNAL_ERROR,
+                    "job {} gets no stub, so its caller sees it as killed",
+                    record.job().id(),
+                    e);
             record.firstProcess().signal(SIGKILL);
         }
     }

@@ -1,17 +1,17 @@
 package org.fulcrum.runtime.move.job;
 
-import org.fulcrum.runtime.linux.job.ProcessId;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.fulcrum.runtime.core.residency.JobHandover;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.runtime.platform.job.ScratchEntry;
+import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.linux.job.FrozenCopy;
 import org.fulcrum.runtime.linux.job.NewFamily;
+import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.platform.job.JobUser;
-import java.util.List;
-import java.util.TreeMap;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /**
  * What one node stores about one move of a job.
@@ -19,7 +19,8 @@ import java.util.TreeMap;
  * @param peer the other node
  * @param job the job as this node sees it
  */
-public record MoveRecord(String moveId, JobHandover state, String peer, Job job, JobUser user, ProcessTerms terms, Copy copy) {
+public record MoveRecord(
+        String moveId, JobHandover state, String peer, Job job, JobUser user, ProcessTerms terms, Copy copy) {
     /**
      * Facts about this node's copy of the job.
      *
@@ -59,7 +60,8 @@ public record MoveRecord(String moveId, JobHandover state, String peer, Job job,
     /** Returns the directories that this node has created for the job, by the paths that the job sees. */
     Map<String, String> scratchPlaces() {
         Map<String, String> places = new TreeMap<>();
-        JobContext.SCRATCH_DIRECTORIES.forEach(directory -> places.put(directory, NewFamily.privateDirectory(directory, moveId)));
+        JobContext.SCRATCH_DIRECTORIES.forEach(
+                directory -> places.put(directory, NewFamily.privateDirectory(directory, moveId)));
         places.values().removeIf(place -> state.isOfOldHome() || !Files.exists(Path.of(place)));
         return places;
     }

@@ -1,27 +1,27 @@
 package org.fulcrum.runtime.move.job;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
-import org.slf4j.LoggerFactory;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.time.Duration;
-import java.util.Comparator;
-import org.fulcrum.postal.codec.FrameReader;
-import org.fulcrum.runtime.wire.RecordCodec;
-import java.util.List;
-import org.fulcrum.runtime.core.residency.JobHandover;
-import java.nio.file.DirectoryStream;
-import java.util.Collection;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.StandardCopyOption;
 import java.util.OptionalInt;
-import java.io.OutputStream;
-import org.fulcrum.runtime.log.LogEvent;
-import org.slf4j.Logger;
 import java.util.concurrent.ConcurrentHashMap;
+import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.wire.RecordCodec;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The records of job moves in the state directory. They survive a cut in power. Thread-safe. */
 final class MoveRecords {
@@ -60,7 +60,8 @@ final class MoveRecords {
     }
 
     static void createPrivate(Path directory) throws IOException {
-        Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     /** Returns when the record is on the disk. Only one thread at a time may store a record of one move. */
@@ -96,14 +97,20 @@ final class MoveRecords {
 
     /** Returns the record of the move that has brought a job to this node. */
     Optional<MoveRecord> arrivalOf(Job job) {
-        return all().stream().filter(r -> r.state() == JobHandover.RUNNING && r.job().id().equals(job.id()) && r.job().epoch() == job.epoch()).findFirst();
+        return all().stream()
+                .filter(r -> r.state() == JobHandover.RUNNING
+                        && r.job().id().equals(job.id())
+                        && r.job().epoch() == job.epoch())
+                .findFirst();
     }
 
     /** Returns the record of the job's last arrival or departure. */
     Optional<MoveRecord> lastOf(String jobId) {
-        return all().stream().filter(r -> r.job().id().equals(jobId))
+        return all().stream()
+                .filter(r -> r.job().id().equals(jobId))
                 .filter(r -> r.state() == JobHandover.RUNNING || r.state() == JobHandover.LEFT)
-                .max(Comparator.<MoveRecord>comparingLong(r -> r.job().epoch()).thenComparing(r -> r.state().isOfOldHome()));
+                .max(Comparator.<MoveRecord>comparingLong(r -> r.job().epoch())
+                        .thenComparing(r -> r.state().isOfOldHome()));
     }
 
     /** Returns the file into which the keeper writes the job's status. */
@@ -113,7 +120,8 @@ final class MoveRecords {
 
     OptionalInt waitStatus(MoveRecord arrival) {
         try {
-            return OptionalInt.of(Integer.parseInt(Files.readString(statusFile(arrival.moveId())).strip()));
+            return OptionalInt.of(Integer.parseInt(
+                    Files.readString(statusFile(arrival.moveId())).strip()));
         } catch (IOException | NumberFormatException notWritten) {
             return OptionalInt.empty();
         }
@@ -124,7 +132,9 @@ final class MoveRecords {
         long limit = System.currentTimeMillis() - LIFETIME.toMillis();
         for (MoveRecord record : all()) {
             List<Path> files = List.of(statusFile(record.moveId()), directory.resolve(record.moveId() + RECORD));
-            if (record.state().isFinal() && files.stream().allMatch(file -> file.toFile().lastModified() < limit) && !record.firstProcess().isAlive()) {
+            if (record.state().isFinal()
+                    && files.stream().allMatch(file -> file.toFile().lastModified() < limit)
+                    && !record.firstProcess().isAlive()) {
                 for (Path file : files) {
                     Files.deleteIfExists(file);
                 }

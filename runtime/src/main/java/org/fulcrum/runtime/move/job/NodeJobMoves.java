@@ -1,39 +1,39 @@
 package org.fulcrum.runtime.move.job;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.fulcrum.runtime.wire.Frames;
-import java.util.function.Function;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.fulcrum.runtime.move.rules.Admission;
-import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.move.rules.Finding;
-import org.fulcrum.runtime.api.Verdict;
-import org.slf4j.Logger;
-import java.util.concurrent.ConcurrentHashMap;
-import java.nio.file.Path;
-import java.io.IOException;
-import org.slf4j.LoggerFactory;
-import org.fulcrum.runtime.linux.sys.NativePrograms;
-import java.time.Duration;
-import java.util.Set;
-import org.fulcrum.runtime.move.rules.EngineSettings;
-import org.fulcrum.runtime.log.Failures;
-import java.util.List;
-import org.fulcrum.runtime.linux.job.ProcessId;
-import org.fulcrum.runtime.api.OperatorException;
-import java.io.UncheckedIOException;
-import org.fulcrum.runtime.move.process.ManagedProcesses;
 import java.util.OptionalInt;
-import java.util.function.IntFunction;
-import org.fulcrum.runtime.move.steps.MoveContext;
-import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.api.MoveResult;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.NativePrograms;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.fulcrum.runtime.move.rules.Admission;
+import org.fulcrum.runtime.move.rules.EngineSettings;
+import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.wire.Frames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The job moves of a real node. */
 public final class NodeJobMoves implements JobMoves, AutoCloseable {
@@ -49,10 +49,16 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     private record Started(JobContext context, Handovers handovers, ShutdownSignals shutdown) {}
 
     /** Reads the records of earlier moves. {@code bringHome} starts the homecoming of a process. */
-    public NodeJobMoves(EngineSettings settings, MoveContext moves, Admission admission, ManagedProcesses processes,
-            IntFunction<CompletableFuture<MoveResult>> bringHome) throws IOException {
+    public NodeJobMoves(
+            EngineSettings settings,
+            MoveContext moves,
+            Admission admission,
+            ManagedProcesses processes,
+            IntFunction<CompletableFuture<MoveResult>> bringHome)
+            throws IOException {
         Path directory = settings.programDirectory();
-        Agent.Programs programs = new Agent.Programs(NativePrograms.unpack("fulcrum-job", directory), NativePrograms.unpack("fulcrum-keeper", directory));
+        Agent.Programs programs = new Agent.Programs(
+                NativePrograms.unpack("fulcrum-job", directory), NativePrograms.unpack("fulcrum-keeper", directory));
         contextOf = home -> new JobContext(settings, moves, admission, processes, bringHome, programs, home);
         records = new MoveRecords(settings.stateDirectory());
     }
@@ -60,7 +66,8 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     @Override
     public void start(JobHome home) {
         JobContext context = contextOf.apply(home);
-        started = Optional.of(new Started(context, new Handovers(context, records, this::connectStub), new ShutdownSignals(home::isDrained)));
+        started = Optional.of(new Started(
+                context, new Handovers(context, records, this::connectStub), new ShutdownSignals(home::isDrained)));
         try {
             handovers().takeOver();
             records.removeOld();
@@ -97,11 +104,15 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         if (node.equals(Optional.of(context().self()))) {
             return Optional.of(Finding.THERE_ALREADY.blocker("the home of the job is " + node.get() + " already"));
         }
-        boolean hasLeft = records.lastOf(job.id()).filter(last -> !last.state().runs() || last.job().epoch() != job.epoch()).isPresent();
+        boolean hasLeft = records.lastOf(job.id())
+                .filter(last -> !last.state().runs() || last.job().epoch() != job.epoch())
+                .isPresent();
         if (hasLeft || handovers().ofJob(job.id()).isPresent()) {
             return Optional.of(moving(job));
         }
-        return hasEnded(job) ? Optional.of(Finding.ENDED.blocker("job " + job.id() + " has ended")) : context().rootBlocker();
+        return hasEnded(job)
+                ? Optional.of(Finding.ENDED.blocker("job " + job.id() + " has ended"))
+                : context().rootBlocker();
     }
 
     private static boolean hasEnded(Job job) {
@@ -138,15 +149,19 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         }
         try {
             Optional<Reason> blocker = orderBlocker(job, Optional.of(node));
-            MoveResult result = blocker.isPresent() ? new MoveResult.Refused(List.of(blocker.get())) : perform(job, node, options);
-            return !result.succeeded() && hasEnded(job) && !blocker.equals(Optional.of(moving(job))) ? new MoveResult.Ended() : result;
+            MoveResult result =
+                    blocker.isPresent() ? new MoveResult.Refused(List.of(blocker.get())) : perform(job, node, options);
+            return !result.succeeded() && hasEnded(job) && !blocker.equals(Optional.of(moving(job)))
+                    ? new MoveResult.Ended()
+                    : result;
         } finally {
             ordered.remove(job.id());
         }
     }
 
     private MoveResult perform(Job job, String node, Options options) throws OperatorException {
-        try (JobLink link = context().connect(node); JobExamination examination = new JobExamination(context(), job, options, Optional.of(link))) {
+        try (JobLink link = context().connect(node);
+                JobExamination examination = new JobExamination(context(), job, options, Optional.of(link))) {
             records.removeOld();
             return new JobDeparture(context(), handovers(), job, node, link, examination).perform();
         } catch (IOException | RuntimeException e) {
@@ -157,13 +172,19 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     @Override
     public List<OpenMove> openMoves() {
         return open().filter(handover -> handover.copy().exists())
-                .map(handover -> new OpenMove(handover.record().job(), handover.record().peer(), handover.doubt())).toList();
+                .map(handover ->
+                        new OpenMove(handover.record().job(), handover.record().peer(), handover.doubt()))
+                .toList();
     }
 
     @Override
     public void resolve(String jobId, boolean resumes) throws OperatorException {
-        Handover handover = handovers().ofJob(jobId).filter(found -> !found.isAttended() && found.doubt().isPresent())
-                .orElseThrow(() -> new OperatorException("not-in-doubt", "job " + jobId + " is not in doubt on " + context().self()));
+        Handover handover = handovers()
+                .ofJob(jobId)
+                .filter(found -> !found.isAttended() && found.doubt().isPresent())
+                .orElseThrow(() -> new OperatorException(
+                        "not-in-doubt",
+                        "job " + jobId + " is not in doubt on " + context().self()));
         try {
             handover.resolve(resumes);
         } catch (IOException | RuntimeException e) {
@@ -178,13 +199,17 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     @Override
     public List<String> scratchDirectories(Job job) {
-        return records.arrivalOf(job).map(arrival -> List.copyOf(arrival.scratchPlaces().values())).orElse(List.of());
+        return records.arrivalOf(job)
+                .map(arrival -> List.copyOf(arrival.scratchPlaces().values()))
+                .orElse(List.of());
     }
 
     @Override
     public boolean owns(int pid) {
         return (open().findAny().isPresent() || !jobsByStub.isEmpty())
-                && ProcessId.lineOf(pid).anyMatch(process -> open().anyMatch(handover -> handover.claims(process)) || jobsByStub.containsKey(process));
+                && ProcessId.lineOf(pid)
+                        .anyMatch(process -> open().anyMatch(handover -> handover.claims(process))
+                                || jobsByStub.containsKey(process));
     }
 
     @Override

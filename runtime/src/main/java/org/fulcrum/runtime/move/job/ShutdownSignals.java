@@ -1,15 +1,16 @@
 package org.fulcrum.runtime.move.job;
 
-import java.nio.file.Files;
-import org.fulcrum.runtime.linux.job.Stub;
-import java.nio.file.Path;
-import java.io.IOException;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGHUP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
+
 import java.io.BufferedReader;
-import java.util.concurrent.locks.LockSupport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.fulcrum.runtime.linux.job.Stub;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 
 /** Recognizes the signals with which a shutdown ends a stub. They must not end its job on another node. Thread-safe. */

@@ -1,16 +1,17 @@
 package org.fulcrum.runtime.move.job;
 
-import org.fulcrum.runtime.linux.job.Stub;
-import java.io.IOException;
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
-import org.fulcrum.runtime.linux.agent.FileCalls;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.job.Stub;
 import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
-import java.util.concurrent.locks.LockSupport;
+import org.slf4j.LoggerFactory;
 
 /** A thread at the first home of a job, which connects the job's stub with the job's present home. */
 final class StubLink {
@@ -81,7 +82,8 @@ final class StubLink {
         Optional<Stub.Report> next = stub.nextReport();
         if (next.isPresent()) {
             Stub.Report report = next.get();
-            if (!shutdown.mayHaveSent(report, departure.job().uid()) && !deliver(new JobMessage.Signal(jobId, report.signal(), report.toGroup()))) {
+            if (!shutdown.mayHaveSent(report, departure.job().uid())
+                    && !deliver(new JobMessage.Signal(jobId, report.signal(), report.toGroup()))) {
                 return false;
             }
             stub.removeReport();

@@ -1,21 +1,21 @@
 package org.fulcrum.runtime.move.job;
 
-import org.fulcrum.runtime.linux.agent.UserAgent;
 import java.io.IOException;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import java.util.Comparator;
-import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.abi.Nr;
-import java.util.List;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.inventory.ScratchListing;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.Kernel;
-import java.util.concurrent.locks.LockSupport;
 
 /** Answers the first home of a job that has moved to this node. Thread-safe. */
 record StubRequests(JobContext context, Handovers handovers, MoveRecords records) {
@@ -29,17 +29,23 @@ record StubRequests(JobContext context, Handovers handovers, MoveRecords records
     /** A signal to a frozen copy would be lost with that copy, so the signal waits for the end of a move. */
     JobMessage signal(JobMessage.Signal signal) throws IOException {
         return betweenMoves(signal.jobId(), last -> {
-            last.filter(record -> record.state().runs() && record.firstProcess().isAlive()).ifPresent(record -> deliver(record.job(), signal));
+            last.filter(record -> record.state().runs() && record.firstProcess().isAlive())
+                    .ifPresent(record -> deliver(record.job(), signal));
             return elsewhere(last).orElse(new JobMessage.Done());
         });
     }
 
     private <T> T betweenMoves(String jobId, Function<Optional<MoveRecord>, T> work) throws IOException {
-        return handovers.betweenMoves(jobId, MOVE_TIMEOUT, () -> work.apply(records.lastOf(jobId))).orElseThrow(() -> new IOException("the job is moving"));
+        return handovers
+                .betweenMoves(jobId, MOVE_TIMEOUT, () -> work.apply(records.lastOf(jobId)))
+                .orElseThrow(() -> new IOException("the job is moving"));
     }
 
     private static Optional<JobMessage> elsewhere(Optional<MoveRecord> last) {
-        return last.isPresent() && last.get().state().runs() ? Optional.empty() : Optional.of(new JobMessage.Elsewhere(last.map(MoveRecord::peer).orElse("")));
+        return last.isPresent() && last.get().state().runs()
+                ? Optional.empty()
+                : Optional.of(
+                        new JobMessage.Elsewhere(last.map(MoveRecord::peer).orElse("")));
     }
 
     private void deliver(Job job, JobMessage.Signal signal) {
@@ -47,7 +53,8 @@ record StubRequests(JobContext context, Handovers handovers, MoveRecords records
         context.home().members(job).stream()
                 .filter(pid -> pid == job.firstPid() || signal.toGroup() && Kernel.call(Nr.GETPGID, pid) == group)
                 .filter(pid -> job.uid() == 0 || ProcFs.realId(pid, "Uid").equals(Optional.of(job.uid())))
-                .sorted(Comparator.comparingLong(pid -> pid == job.firstPid() ? 0 : 1)) // a shell must not see its child die first
+                .sorted(Comparator.comparingLong(
+                        pid -> pid == job.firstPid() ? 0 : 1)) // a shell must not see its child die first
                 .forEach(pid -> Signals.send(pid, signal.signal()));
     }
 
@@ -80,9 +87,13 @@ record StubRequests(JobContext context, Handovers handovers, MoveRecords records
         try (UserAgent agent = context.agentOf(arrival.user(), 0)) {
             ScratchListing listing = new ScratchListing(agent, List.of(), 0);
             places.forEach(listing::add);
-            link.send(new JobMessage.Ended(records.waitStatus(arrival).orElse(LOST), List.copyOf(places.keySet()), listing.entries()));
+            link.send(new JobMessage.Ended(
+                    records.waitStatus(arrival).orElse(LOST), List.copyOf(places.keySet()), listing.entries()));
             while (link.receive(JobMessage.class) instanceof JobMessage.Fetch fetch) {
-                String directory = places.keySet().stream().filter(scratch -> FileCalls.isIn(fetch.path(), scratch)).findFirst().orElseThrow();
+                String directory = places.keySet().stream()
+                        .filter(scratch -> FileCalls.isIn(fetch.path(), scratch))
+                        .findFirst()
+                        .orElseThrow();
                 link.sendFile(agent, places.get(directory) + fetch.path().substring(directory.length()));
             }
         }

@@ -1,17 +1,16 @@
 package org.fulcrum.runtime.move.rules;
 
-import java.util.function.Consumer;
-import org.fulcrum.runtime.guest.MemoryPromises;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.guest.AdmittedGuest;
 import org.fulcrum.runtime.guest.GuestBodies;
+import org.fulcrum.runtime.guest.MemoryPromises;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.platform.KernelFeature;
 
@@ -55,7 +54,7 @@ public final class Admission {
         List<Reason> reasons = new ArrayList<>();
         guestRefusal.map(Finding.CORDONED::blocker).ifPresent(reasons::add);
         Limits.ofHost(settings.nodeName(), guestBodies.count()).ifPresent(reasons::add);
-addRoomReasons("process", request.bytes(), request.cpu(), reasons);
+        addRoomReasons("process", request.bytes(), request.cpu(), reasons);
         reasons.addAll(kernelReasons(settings.nodeName(), KernelFeatures.lacking()));
         if (reasons.stream().noneMatch(r -> r.severity() == Reason.Severity.BLOCKER)) {
             Finding finding = request.site().equals(settings.site()) ? Finding.UNWELCOME : Finding.FOREIGN;
@@ -86,28 +85,32 @@ addRoomReasons("process", request.bytes(), request.cpu(), reasons);
     }
 
     /** Returns the findings about memory and processor for a whole job. Promises the memory unless one is a blocker. */
-public synchronized List<Reason> admitJob(long bytes, Reservation.Cpu cpu, Consumer<MemoryPromises.Promise> promised) {
-List<Reason> reasons = new ArrayList<>();
-addRoomReasons("job", bytes, cpu, reasons);
-if (reasons.stream().noneMatch(r -> r.severity() == Reason.Severity.BLOCKER)) { promised.accept(guestBodies.promises().promise(bytes)); }
-return reasons;
-}
+    public synchronized List<Reason> admitJob(
+            long bytes, Reservation.Cpu cpu, Consumer<MemoryPromises.Promise> promised) {
+        List<Reason> reasons = new ArrayList<>();
+        addRoomReasons("job", bytes, cpu, reasons);
+        if (reasons.stream().noneMatch(r -> r.severity() == Reason.Severity.BLOCKER)) {
+            promised.accept(guestBodies.promises().promise(bytes));
+        }
+        return reasons;
+    }
 
-private void addRoomReasons(String subject, long bytes, Reservation.Cpu cpu, List<Reason> reasons) {
+    private void addRoomReasons(String subject, long bytes, Reservation.Cpu cpu, List<Reason> reasons) {
         long available = guestBodies.promises().unpromised(availableBytes);
         if (bytes < 0 || bytes > available - SPARE_BYTES) {
-            reasons.add(Finding.NO_MEMORY.blocker(
-                    "%s has %.0f MB free, the %s needs %.0f MB, and %.0f MB must stay free"
+            reasons.add(
+                    Finding.NO_MEMORY.blocker("%s has %.0f MB free, the %s needs %.0f MB, and %.0f MB must stay free"
                             .formatted(
                                     settings.nodeName(),
-                                    Math.max(0, available) / 1e6, subject,
+                                    Math.max(0, available) / 1e6,
+                                    subject,
                                     bytes / 1e6,
                                     SPARE_BYTES / 1e6)));
         }
         addProcessorReasons(cpu, reasons);
-}
+    }
 
-private void addProcessorReasons(Reservation.Cpu cpu, List<Reason> reasons) {
+    private void addProcessorReasons(Reservation.Cpu cpu, List<Reason> reasons) {
         String lacks = "the processor of " + settings.nodeName() + " lacks ";
         List<String> missing = missingFeatures(cpu.needs());
         if (!missing.isEmpty()) {

@@ -64,18 +64,20 @@ public final class Preflight {
     }
 
     /** Makes those checks of a running process that also apply if its whole job moves. An ended process passes. */
-public static Findings examineMember(int pid) {
-List<Reason> reasons = new ArrayList<>();
-try {
-checkArchitecture(pid, reasons);
-} catch (IOException ended) { return new Findings(List.of(), 0); }
-checkState(pid, reasons);
-checkTimers(pid, reasons);
-return new Findings(reasons, anonymousBytes(pid));
-}
+    public static Findings examineMember(int pid) {
+        List<Reason> reasons = new ArrayList<>();
+        try {
+            checkArchitecture(pid, reasons);
+        } catch (IOException ended) {
+            return new Findings(List.of(), 0);
+        }
+        checkState(pid, reasons);
+        checkTimers(pid, reasons);
+        return new Findings(reasons, anonymousBytes(pid));
+    }
 
-/**
- * Returns a blocker if the process has no program, because it has ended or is a kernel thread. Nothing else can be
+    /**
+     * Returns a blocker if the process has no program, because it has ended or is a kernel thread. Nothing else can be
      * examined then.
      */
     private static Optional<Reason> noProgramBlocker(int pid) {

@@ -120,10 +120,14 @@ final class NewBody implements MoveTarget {
     }
 
     private Clocks.Reading programClocks() throws MoveFailed {
-try { return Clocks.of(process.pid()); } catch (IOException e) { throw new MoveFailed("ended", "process " + process.pid() + " has ended", true); }
-}
+        try {
+            return Clocks.of(process.pid());
+        } catch (IOException e) {
+            throw new MoveFailed("ended", "process " + process.pid() + " has ended", true);
+        }
+    }
 
-private List<FileIdentity> fileIdentities() throws MoveFailed {
+    private List<FileIdentity> fileIdentities() throws MoveFailed {
         try {
             return MissingFiles.identities(
                     FileWatches.of(process.pid()).comparable(ProcFs.mappings(process.pid())), context.hashes());

@@ -1,16 +1,17 @@
 package org.fulcrum.runtime.platform.job;
 
-import java.util.stream.Collectors;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.List;
-import java.util.LinkedHashMap;
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import java.util.stream.Collectors;
 
 /**
  * The order in which processes must be created, so that they get their parents, sessions and groups. A process inherits
- * its session. Placeholders take the numbers of processes that do not belong to the job. Of the parents outside the job,
- * only that of the first process gets one; other orphans become children of the keeper.
+ * its session. Placeholders take the numbers of processes that do not belong to the job. Of the parents outside the
+ * job, only that of the first process gets one; other orphans become children of the keeper.
  */
 public final class FamilyPlan {
     /** Pid of the keeper. */
@@ -43,7 +44,10 @@ public final class FamilyPlan {
         Set<Integer> members = family.stream().map(Kinship::pid).collect(Collectors.toSet());
         for (Kinship p : family) {
             int parent = members.contains(p.parent()) || p.pid() == firstPid ? Math.max(KEEPER, p.parent()) : KEEPER;
-            plan.processes.put(p.pid(), new Kinship(p.pid(), parent, inside(p.group()), inside(p.session()), p.exitSignal(), p.zombieStatus()));
+            plan.processes.put(
+                    p.pid(),
+                    new Kinship(
+                            p.pid(), parent, inside(p.group()), inside(p.session()), p.exitSignal(), p.zombieStatus()));
         }
         List<Kinship> own = List.copyOf(plan.processes.values());
         own.forEach(p -> plan.addPlaceholder(p.session(), p.session(), p.session()));
@@ -72,7 +76,8 @@ public final class FamilyPlan {
         Kinship parent = processes.get(process.parent());
         boolean inherits = process.session() == pid || process.session() == (parent == null ? 0 : parent.session());
         if (!inherits && parent != null || depth > processes.size()) {
-            throw new IllegalArgumentException("process " + pid + " is in another session than its parent, and does not lead it");
+            throw new IllegalArgumentException(
+                    "process " + pid + " is in another session than its parent, and does not lead it");
         }
         int creator = inherits ? process.parent() : process.session();
         create(creator, depth + 1);

@@ -7,5 +7,9 @@ package org.fulcrum.runtime.platform.job;
  */
 public record FileLock(Kind kind, int descriptor, boolean exclusive, long start, long length) {
     /** The kinds of locks, named as in /proc/locks. */
-    public enum Kind { FLOCK, POSIX, OFDLCK }
+    public enum Kind {
+        FLOCK,
+        POSIX,
+        OFDLCK
+    }
 }

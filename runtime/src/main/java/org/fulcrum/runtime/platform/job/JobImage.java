@@ -12,8 +12,15 @@ import java.util.List;
  * @param scratch the entries of these directories, parents first
  * @param outputPath file for the output of {@link OpenFile.Freed} streams
  */
-public record JobImage(int firstPid, List<Kinship> family, List<Member> members, List<JobFile> files,
-        List<OpenFile> openFiles, List<String> scratchDirectories, List<ScratchEntry> scratch, String outputPath) {
+public record JobImage(
+        int firstPid,
+        List<Kinship> family,
+        List<Member> members,
+        List<JobFile> files,
+        List<OpenFile> openFiles,
+        List<String> scratchDirectories,
+        List<ScratchEntry> scratch,
+        String outputPath) {
     /** A living process. */
     public record Member(int pid, MemberSettings settings, MemberFiles files) {}
 }

@@ -1,9 +1,9 @@
 package org.fulcrum.runtime.platform.job;
 
-import org.fulcrum.runtime.platform.Vma;
-import java.util.Map;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.fulcrum.runtime.platform.Vma;
 
 /**
  * The files that one process uses.
@@ -11,8 +11,13 @@ import java.util.List;
  * @param directory working directory, as an index of {@link JobImage#files}
  * @param executable program, as such an index
  */
-public record MemberFiles(int directory, int executable, List<Descriptor> descriptors, List<Mapped> mapped,
-        List<Watch> watches, List<FileLock> locks) {
+public record MemberFiles(
+        int directory,
+        int executable,
+        List<Descriptor> descriptors,
+        List<Mapped> mapped,
+        List<Watch> watches,
+        List<FileLock> locks) {
     /**
      * An entry of the descriptor table.
      *
@@ -43,12 +48,14 @@ public record MemberFiles(int directory, int executable, List<Descriptor> descri
     public List<Vma> withFileNumbers(List<Vma> mappings) {
         Map<String, Mapped> byInode = new HashMap<>();
         mapped.forEach(file -> byInode.put(file.device() + " " + file.inode(), file));
-        return mappings.stream().map(v -> {
-            Mapped file = byInode.get(v.device() + " " + v.inode());
-            if (file == null) {
-                return v.inode() == 0 ? v : v.asMemory(); // a private mapping of /dev/zero
-            }
-            return v.withPath(file.name(v.shared()));
-        }).toList();
+        return mappings.stream()
+                .map(v -> {
+                    Mapped file = byInode.get(v.device() + " " + v.inode());
+                    if (file == null) {
+                        return v.inode() == 0 ? v : v.asMemory(); // a private mapping of /dev/zero
+                    }
+                    return v.withPath(file.name(v.shared()));
+                })
+                .toList();
     }
 }

@@ -8,8 +8,16 @@ import java.util.List;
  * @param limits soft and hard value of each resource limit; -1 means unlimited
  * @param realTimer the struct itimerval of ITIMER_REAL
  */
-public record MemberSettings(int umask, long personality, int oomAdjustment, boolean dumpable, boolean reapsOrphans,
-        List<Long> limits, byte[] realTimer, long boundingCapabilities, List<OfThread> threads) {
+public record MemberSettings(
+        int umask,
+        long personality,
+        int oomAdjustment,
+        boolean dumpable,
+        boolean reapsOrphans,
+        List<Long> limits,
+        byte[] realTimer,
+        long boundingCapabilities,
+        List<OfThread> threads) {
     /**
      * The settings of one thread.
      *

@@ -1,11 +1,22 @@
 package org.fulcrum.runtime.platform.job;
 
-import org.fulcrum.runtime.api.Reason;
 import java.util.Locale;
+import org.fulcrum.runtime.api.Reason;
 
 /** The kinds of causes that keep a job from getting a new home. docs/job-moves.md explains the codes. */
 public enum Obstacle {
-    BUSY, CONFINED, DESCRIPTOR, FAMILY, LOCAL_FILE, MAPPING, OUTSIDER, PROCESS, REFUSED, SCRATCH, STREAM, TARGET;
+    BUSY,
+    CONFINED,
+    DESCRIPTOR,
+    FAMILY,
+    LOCAL_FILE,
+    MAPPING,
+    OUTSIDER,
+    PROCESS,
+    REFUSED,
+    SCRATCH,
+    STREAM,
+    TARGET;
 
     /** Returns the code for scripts, such as {@code job-local-file}. */
     public String code() {

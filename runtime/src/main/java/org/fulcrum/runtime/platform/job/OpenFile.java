@@ -20,8 +20,10 @@ public record OpenFile(int flags, Content content) {
      * @param key equal for all ends of one pipe
      * @param path empty unless the pipe has a name
      * @param queued unread bytes; only one end has them
+     * @param awaitsWriter whether this is the reader of a named pipe that no writer has opened yet
      */
-    public record PipeEnd(String key, String path, int capacity, byte[] queued) implements Content {}
+    public record PipeEnd(String key, String path, int capacity, byte[] queued, boolean awaitsWriter)
+            implements Content {}
 
     /** An end of a pseudoterminal, with its struct termios and struct winsize. */
     public record TerminalEnd(int number, boolean isMaster, byte[] modes, byte[] size) implements Content {}

@@ -1,0 +1,101 @@
+package org.fulcrum.lab.job;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Moves a job between two clients of GlusterFS. Unlike the lab's own directories, each client has its own caches. */
+@SecondTier
+@ToleratesLoad
+@Tag("lab")
+@Tag("runtime.move")
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class JobsOnGlusterTest {
+    private static final String SERVER = """
+            volume brick
+             type storage/posix
+             option directory BRICK
+            end-volume
+            volume locks
+             type features/locks
+             subvolumes brick
+            end-volume
+            volume server
+             type protocol/server
+             option transport-type tcp
+             option transport.socket.listen-port 24999
+             option auth.addr.locks.allow *
+             subvolumes locks
+            end-volume
+            """;
+    private static final String CLIENT = """
+            volume client
+             type protocol/client
+             option transport-type tcp
+             option remote-host n3
+             option remote-port 24999
+             option remote-subvolume locks
+            end-volume
+            volume cache
+             type performance/write-behind
+             subvolumes client
+            end-volume
+            """;
+
+    /** Overwrites, appends and reads back, through descriptors that stay open and through new ones. */
+    private static final String SCRIPT = """
+            exec /usr/bin/python3 -c "
+            import fcntl, os, pathlib, socket, time
+            control = os.getcwd(); os.chdir('/mnt'); os.mkdir('below')
+            kept = os.open('kept', os.O_RDWR | os.O_CREAT); log = os.open('log', os.O_RDWR | os.O_CREAT | os.O_APPEND)
+            fcntl.lockf(kept, fcntl.LOCK_EX)
+            closed = pathlib.Path('below/closed'); history = b''
+            def verify():
+                assert os.pread(kept, 99, 0) == history[-3:] and os.pread(log, 999, 0) == history, 'open'
+                assert closed.stat().st_size == len(history) and closed.read_bytes() == history, 'closed'
+            for visit in range(9):
+                home = socket.gethostname(); line = (home + str(visit)).encode(); history += line
+                os.pwrite(kept, line, 0); os.write(log, line); closed.write_bytes(history); verify()
+                open(control + '/ready' + str(visit or ''), 'w').close()
+                while socket.gethostname() == home: time.sleep(0.005)
+                verify()
+            print(history.decode())"
+            """;
+
+    @Test
+    void jobReadsWhatItHasWrittenOnTheOtherNode() throws IOException {
+        try (Lab lab = Lab.up("t-job-gluster", 3)) {
+            Path brick = Files.createDirectory(lab.stateDirectory().resolve("brick"));
+            start(lab, "n3", SERVER.replace("BRICK", brick.toString()), "glusterfsd");
+            for (String node : List.of("n1", "n2")) {
+                // With long timeouts, each return counts as one within the usual second.
+                start(lab, node, CLIENT, "glusterfs --attribute-timeout=60 --entry-timeout=60 /mnt");
+            }
+            lab.exec("n1", "chmod", "777", "/mnt").requireSuccess();
+            try (ScriptJob job = new ScriptJob(lab, SCRIPT)) {
+                for (int visit = 0; visit < 9; visit++) {
+                    job.await(visit == 0 ? "ready" : "ready" + visit);
+                    job.moveTo(visit % 2 == 0 ? "n2" : "n1");
+                }
+                assertEquals(0, job.finish().status(), () -> job.text("out"));
+                assertEquals("n10n21n12n23n14n25n16n27n18", job.text("out"));
+            }
+        }
+    }
+
+    private static void start(Lab lab, String node, String volumes, String command) throws IOException {
+        Files.writeString(LabNode.of(lab, node).file("/tmp/volumes"), volumes);
+        lab.exec(node, "sh", "-c", command + " -f /tmp/volumes -l /tmp/gluster.log -p /tmp/gluster.pid")
+                .requireSuccess();
+    }
+}

@@ -1,0 +1,242 @@
+"""A job that holds one of everything. Each check runs up to its `yield`, and continues when the file `go` exists."""
+import ctypes, fcntl, mmap, multiprocessing, os, pathlib, resource, select, signal, socket, struct, subprocess, sys
+import tempfile, termios, threading, time, traceback, tty
+
+libc = ctypes.CDLL(None)
+scratch = pathlib.Path(tempfile.mkdtemp())
+checks = []
+
+
+def check(function):
+    checks.append(function)
+
+
+def same(expected, actual):
+    assert expected == actual, f'{expected!r:.2000} != {actual!r:.2000}'
+
+
+def await_file(name):
+    while name not in os.listdir():
+        time.sleep(0.02)
+
+
+def fork(work):
+    pid = os.fork()
+    if pid == 0:
+        try:
+            os._exit(work() or 0)
+        except BaseException:
+            traceback.print_exc()
+            os._exit(99)
+    return pid
+
+
+def status(pid):
+    return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
+
+
+def ids():
+    return os.getpid(), os.getppid(), os.getpgrp(), os.getsid(0)
+
+
+@check
+def orphan_in_a_session_without_leader():
+    reading, writing = os.pipe()
+
+    def orphan():
+        while os.getppid() == os.getsid(0):
+            time.sleep(0.01)
+        before = ids()
+        os.write(writing, b'.')
+        await_file('go')
+        os.write(writing, b'%d' % (before == ids()))
+
+    status(fork(lambda: os.setsid() or fork(orphan) and 0))
+    os.read(reading, 1)
+    yield
+    same(b'1', os.read(reading, 1))
+
+
+@check
+def zombies():
+    pids = fork(lambda: 7), fork(lambda: os.kill(os.getpid(), signal.SIGTERM))
+    for pid in pids:
+        os.waitid(os.P_PID, pid, os.WEXITED | os.WNOWAIT)
+    yield
+    same([7, -signal.SIGTERM], [status(pid) for pid in pids])
+
+
+@check
+def write_that_waits_for_a_full_pipe():
+    reading, writing = os.pipe()
+    data = os.urandom(300_000)
+    writer = fork(lambda: os.setpgid(0, 0) or same(len(data), os.write(writing, data)))
+    os.close(writing)
+    yield
+    same(writer, os.getpgid(writer))
+    same(data, open(reading, 'rb').read())
+    same(0, status(writer))
+
+
+@check
+def shared_memory_and_offset():
+    memory, semaphore = mmap.mmap(-1, 1 << 20), multiprocessing.Semaphore(0)
+    memory[500_000] = 1
+    file = os.open('offsets', os.O_RDWR | os.O_CREAT)
+    os.write(file, b'a')
+
+    def child():
+        semaphore.acquire()
+        memory[500_000] += 1
+        os.write(file, b'b')
+
+    pid = fork(child)
+    yield
+    semaphore.release()
+    same(0, status(pid))
+    os.write(file, b'c')
+    same((2, b'abc'), (memory[500_000], os.pread(file, 9, 0)))
+
+
+@check
+def files_without_names():
+    deleted = tempfile.TemporaryFile(dir='.', buffering=0)
+    deleted.write(b'gone')
+    memory = os.memfd_create('sealed', os.MFD_ALLOW_SEALING)
+    os.pwrite(memory, b'far', 1 << 33)
+    fcntl.fcntl(memory, fcntl.F_ADD_SEALS, fcntl.F_SEAL_SHRINK)
+    yield
+    same((4, b'gone'), (deleted.tell(), os.pread(deleted.fileno(), 9, 0)))
+    same((b'far', fcntl.F_SEAL_SHRINK), (os.pread(memory, 9, 1 << 33), fcntl.fcntl(memory, fcntl.F_GET_SEALS)))
+
+
+@check
+def scratch_files():
+    closed = scratch / os.fsdecode(b'closed \xff\xc3\xa4\n')
+    closed.write_text('kept')
+    os.link(closed, scratch / 'hard')
+    os.symlink('hard', scratch / 'soft')
+    before = closed.stat()
+    read_only = os.open(scratch / 'read-only', os.O_WRONLY | os.O_CREAT, 0o400)
+    os.mkfifo(scratch / 'fifo')
+    fifo = os.open(scratch / 'fifo', os.O_RDWR)
+    os.write(fifo, b'token')
+    os.mkfifo(scratch / 'unused')
+    unused = os.open(scratch / 'unused', os.O_NONBLOCK)
+    yield
+    same([], select.select([unused], [], [], 0)[0])
+    after = closed.stat()
+    same(('kept', 2), ((scratch / 'soft').read_text(), after.st_nlink))
+    same((before.st_mode, before.st_uid, before.st_mtime_ns), (after.st_mode, after.st_uid, after.st_mtime_ns))
+    os.write(read_only, b'x')
+    same('x', (scratch / 'read-only').read_text())
+    same(b'token', os.read(os.open(scratch / 'fifo', os.O_RDONLY), 9))
+
+
+def connections(family, address):
+    listener = socket.create_server(address, family=family)
+    client = socket.socket(family)
+    client.connect(listener.getsockname())
+    server, address = listener.accept()[0], listener.getsockname()
+    client.sendall(b'question')
+    client.shutdown(socket.SHUT_WR)
+    server.sendall(b'ans')
+    yield
+    server.sendall(b'wer')
+    same([b'question', b'', b'answer'], [server.recv(99), server.recv(99), client.recv(6, socket.MSG_WAITALL)])
+    with socket.socket(family) as later:
+        later.connect(address)
+        listener.accept()
+
+
+@check
+def unix_sockets():
+    return connections(socket.AF_UNIX, str(scratch / 'socket'))
+
+
+@check
+def tcp_sockets():
+    return connections(socket.AF_INET, ('127.0.0.1', 0))
+
+
+@check
+def terminal():
+    master, slave = os.openpty()
+    tty.setraw(slave)
+    modes = termios.tcgetattr(slave)
+    yield
+    os.write(slave, b'line\n')
+    same((b'line\n', modes), (os.read(master, 9), termios.tcgetattr(slave)))
+
+
+@check
+def events_and_signals():
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+    counter, poll = os.eventfd(5), select.epoll()
+    signals = libc.signalfd(-1, struct.pack('16Q', 1 << signal.SIGUSR1 - 1, *[0] * 15), 0)
+    timer = libc.timerfd_create(time.CLOCK_MONOTONIC, 0)
+    libc.timerfd_settime(timer, 0, struct.pack('4q', 0, 0, 0, 1), None)
+    for fd in counter, signals, timer:
+        poll.register(fd, select.EPOLLIN)
+    os.kill(os.getpid(), signal.SIGUSR1)
+    yield
+    same({counter, signals, timer}, {fd for fd, _ in poll.poll(0)})
+    same((5, signal.SIGUSR1, 1), (os.eventfd_read(counter), os.read(signals, 128)[0], os.read(timer, 8)[0]))
+
+
+@check
+def timers_and_clocks():
+    signal.alarm(3000)
+    timer, times = ctypes.c_void_p(), (ctypes.c_long * 4)(0, 0, 3000, 0)
+    same(0, libc.timer_create(time.CLOCK_MONOTONIC, None, ctypes.byref(timer)))
+    libc.timer_settime(timer, 0, times, None)
+    wall, monotonic, processor = time.time(), time.monotonic(), time.process_time()
+    yield
+    same(0, libc.timer_gettime(timer, times))
+    assert 2000 < signal.alarm(0) <= 3000 and 2000 < times[2] < 3000
+    assert 0 < time.monotonic() - monotonic < time.time() - wall + 1 and time.process_time() >= processor
+    same(0, libc.timer_create(time.CLOCK_MONOTONIC, None, ctypes.byref(timer)))
+
+
+@check
+def locks():
+    whole, part = open('whole', 'w'), open('part', 'w')
+    fcntl.flock(whole, fcntl.LOCK_EX)
+    fcntl.lockf(part, fcntl.LOCK_EX, 5, 10)
+    yield
+    same(1, subprocess.call(['flock', '-n', 'whole', 'true']))
+    question = struct.pack('hhqqi4x', fcntl.F_WRLCK, 0, 0, 0, 0)
+    same((fcntl.F_WRLCK, 0, 10, 5), struct.unpack('hhqqi4x', fcntl.fcntl(part, fcntl.F_OFD_GETLK, question))[:4])
+
+
+@check
+def rights_and_settings_of_all_threads():
+    def settings():
+        keys = ('Name', 'Umask', 'Uid', 'Gid', 'Groups', 'Cap', 'NoNew', 'Seccomp', 'Tracer', 'SigIgn', 'SigCgt')
+        tasks = {task.name: [line for line in (task / 'status').read_text().splitlines() if line.startswith(keys)]
+                 for task in pathlib.Path('/proc/self/task').iterdir()}
+        files = [pathlib.Path('/proc/self', name).read_text() for name in ('limits', 'cmdline', 'oom_score_adj')]
+        descriptors = [(fd, os.get_inheritable(fd), os.get_blocking(fd)) for fd in range(999)
+                       if os.path.lexists(f'/proc/self/fd/{fd}')]
+        return descriptors, tasks, files, ids(), os.nice(0), os.getcwd(), os.readlink('/proc/self/exe')
+
+    os.umask(0o027)
+    os.nice(1)
+    os.dup2(1, 900)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (500, 600))
+    threading.Thread(target=threading.Event().wait, daemon=True).start()
+    before = settings()
+    yield
+    for expected, actual in zip(before, settings()):
+        same(expected, actual)
+
+
+running = [function() for function in checks]
+for steps in running:
+    next(steps)
+open('ready', 'w').close()
+await_file('go')
+for steps in reversed(running):
+    next(steps, None)
+print(len(running), 'checks on', socket.gethostname())
+sys.exit(3)
