@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Starts three nodes on this machine, real programs on the first node, and a console. Moves one program. Then the
-# cluster runs until Ctrl-C or until the terminal is closed.
+# Starts three nodes on this machine, real programs on the first node, and a console. Moves one program, and switches off a
+# node below a job. Then the cluster runs until Ctrl-C or until the terminal is closed.
 set -euo pipefail
 
 repository=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
@@ -17,6 +17,7 @@ usage() {
 usage: ./fulcrum demo [--once]
 
 Starts three nodes on this machine and several programs on the first node. Opens the console and moves one program.
+Then drains a node with a running job, and switches the node off.
 Ctrl-C ends the demo and removes the nodes.
 
   --once   end when the picture of the console is stored
@@ -34,6 +35,7 @@ clean_up() {
     wait "$console_pid" 2>/dev/null
   fi
   "$lab" down && echo 'all nodes and programs are removed'
+  [ -z "${job_directory:-}" ] || rm -rf "$job_directory"
 }
 
 on() { # NODE CMD…
@@ -127,6 +129,45 @@ grew_by_four() { # FORMER-LENGTH
   [ "$(lines_counted)" -ge $(($1 + 4)) ]
 }
 
+# The job must inherit no descriptor of this shell, because such a descriptor would tie the job to its node.
+start_pool() {
+  job_directory=$(mktemp -d /var/tmp/fulcrum-demo.XXXXXX) # all nodes see /var/tmp
+  cat >"$job_directory/pool.py" <<'END'
+import multiprocessing, os, socket, time
+def square(number):
+    time.sleep(0.5)
+    return f'{number} * {number} = {number * number}, from worker {os.getpid()} on {socket.gethostname()}'
+if __name__ == '__main__':
+    with multiprocessing.Pool(2) as pool:
+        for line in pool.imap(square, range(100000)):
+            print(line, flush=True)
+END
+  on n3 env -C "$job_directory" bash -c 'for fd in {3..254}; do exec {fd}>&-; done
+    exec nice fulcrum run --name pool -- /usr/bin/python3 pool.py >pool.txt 2>&1' >/dev/null 2>&1 &
+  disown
+  until_deadline 30 pool_has_lines 2 || die 'the pool did not start'
+}
+
+pool_has_lines() { # COUNT
+  [ "$(wc -l <"$job_directory/pool.txt")" -ge "$1" ]
+}
+
+switch_off_n3() {
+  say 'on n3: a job with a pool of Python processes'
+  start_pool
+  tail -n 2 "$job_directory/pool.txt"
+  say 'giving the job a new home:  fulcrum drain n3 --jobs --wait'
+  on n1 fulcrum drain n3 --jobs --deadline 1m --wait
+  say 'cutting the power of n3:  ./fulcrum lab off n3'
+  "$lab" off n3
+  until_deadline 20 pool_has_lines $(($(wc -l <"$job_directory/pool.txt") + 4)) || die 'the pool has stopped'
+  say 'the same workers continue:'
+  tail -n 4 "$job_directory/pool.txt"
+  say 'booting n3 again'
+  "$lab" on n3
+  on n3 fulcrum undrain n3
+}
+
 main() {
   case $* in
     '' | --once) ;;
@@ -160,6 +201,7 @@ main() {
   else
     say "the console has not stored its picture; see $console_log"
   fi
+  switch_off_n3
   on n1 fulcrum ps
   [ "${1:-}" != --once ] || exit 0
   say "the cluster runs until Ctrl-C. In another terminal, try for example:
