@@ -1,0 +1,104 @@
+package org.fulcrum.bench;
+
+/** Measures whole jobs that get new homes. */
+final class JobBench {
+    private static final int SAMPLES = 9;
+    private static final int DRAINED_JOBS = 64;
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    /** Executes each line that arrives through a named pipe. Between two lines, the job has no such pipe open. */
+    private static final String WORKER = "while read -r task <ask; do eval \"$task\"; echo >answer; done";
+
+    private final Lab lab;
+
+    private JobBench(Lab lab) {
+        this.lab = lab;
+    }
+
+    static List<Measurement> measure() throws IOException, InterruptedException {
+        try (Lab lab = Lab.up("bench-jobs", 3)) {
+            for (String node : List.of("n1", "n2", "n3")) {
+                new RuntimeUsage(lab, node).awaitWarmUp();
+            }
+            JobBench bench = new JobBench(lab);
+            List<Measurement> rows = new ArrayList<>(bench.speeds());
+            rows.add(bench.pause());
+            rows.add(bench.drain());
+            return rows;
+        }
+    }
+
+    /** Starts a worker with sleeping children. Returns its directory. */
+    private Path start(String node, String name, int processes) throws IOException {
+        Path directory = Files.createDirectory(lab.stateDirectory().resolve(name));
+        lab.exec(node, "env", "-C", directory.toString(), "sh", "-c", "mkfifo ask answer; fulcrum-run --name $0 -- bash -c \"$1\" >out 2>&1 &", name, WORKER).requireSuccess();
+        double unusedSeconds = seconds(directory, "sleep 1d & ".repeat(processes - 1));
+        return directory;
+    }
+
+    private static double seconds(Path worker, String task) throws IOException {
+        long start = System.nanoTime();
+        Files.writeString(worker.resolve("ask"), task + "\n");
+        String unusedAnswer = Files.readString(worker.resolve("answer"));
+        return (System.nanoTime() - start) / 1e9;
+    }
+
+    private String id(Path worker) {
+        JsonPrimitive name = new JsonPrimitive(String.valueOf(worker.getFileName()));
+        return lab.json("n1", "jobs").getAsJsonArray().asList().stream().map(JsonElement::getAsJsonObject)
+                .filter(job -> name.equals(job.get("name"))).findFirst().orElseThrow().get("id").getAsString();
+    }
+
+    /** Moves a job, and returns its pause in milliseconds. */
+    private double move(String id, String node) {
+        return lab.json("n1", "migrate", "--job", id, node).getAsJsonObject().getAsJsonObject("move").get("frozenMillis").getAsDouble();
+    }
+
+    private List<Measurement> speeds() throws IOException {
+        Path unmoved = start("n2", "unmoved", 1);
+        Path moved = start("n1", "moved", 1);
+        double unusedPause = move(id(moved), "n2");
+        List<Measurement> rows = new ArrayList<>();
+        for (Map.Entry<String, String> task : List.of(
+                Map.entry("computing", "for ((i = 0; i < 100000; i++)); do :; done"),
+                Map.entry("forking", "for i in {1..300}; do /bin/true; done"),
+                Map.entry("reading files", "for i in {1..15000}; do read -r line </etc/passwd; done"))) {
+            double[] values = new double[SAMPLES];
+            double[] baseline = new double[SAMPLES];
+            for (int i = 0; i < SAMPLES; i++) {
+                values[i] = seconds(moved, task.getValue());
+                baseline[i] = seconds(unmoved, task.getValue());
+            }
+            rows.add(Measurement.withBaseline("job at a new home, " + task.getKey(), "s", values, "never moved", baseline, Goal.atMost(1.02)));
+        }
+        return rows;
+    }
+
+    private Measurement pause() throws IOException {
+        String eight = id(start("n2", "eight", 8));
+        String one = id(start("n2", "one", 1));
+        double[] values = new double[SAMPLES];
+        double[] baseline = new double[SAMPLES];
+        for (int i = 0; i < SAMPLES; i++) {
+            String node = i % 2 == 0 ? "n3" : "n2";
+            values[i] = move(eight, node);
+            baseline[i] = move(one, node);
+        }
+        return Measurement.withBaseline("pause of a job of 8 small processes", "ms", values, "a job of one process", baseline, Goal.atMost(4));
+    }
+
+    private Measurement drain() throws IOException {
+        List<Path> workers = new ArrayList<>();
+        for (int i = 0; i < DRAINED_JOBS; i++) {
+            workers.add(start("n1", "drained" + i, 4));
+        }
+        long start = System.nanoTime();
+        lab.exec("n1", TIMEOUT, "fulcrum", "drain", "n1", "--jobs", "--wait").requireSuccess();
+        double seconds = (System.nanoTime() - start) / 1e9;
+        lab.off("n1");
+        for (Path worker : workers) {
+            lab.exec("n2", "env", "-C", worker.toString(), "sh", "-c", "echo >ask; cat answer").requireSuccess();
+        }
+        return Measurement.withoutBaseline("drain of 64 jobs with 4 small processes each", "s", new Samples(seconds), Goal.atMost(90));
+    }
+}
