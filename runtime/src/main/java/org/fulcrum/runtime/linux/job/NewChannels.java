@@ -117,7 +117,7 @@ final class NewChannels {
 
     int connected(OpenFile.SocketEnd end) {
         Pair other = pairs.get(end.peer());
-        Pair pair = other == null ? connect(end.kind()) : new Pair(other.far(), other.near());
+        Pair pair = other == null ? connect(end.kind()) : new Pair(/* near= */ other.far(), /* far= */ other.near());
         pairs.put(end.key(), pair);
         setOptions(pair.near(), end.kind());
         if (end.queued().length > Descriptors.option(pair.far(), SO_SNDBUF) / 2) {

@@ -120,7 +120,7 @@ final class JobExamination implements AutoCloseable {
         List<Reason> answer = offer(members, bytes);
         reasons.addAll(answer);
         boolean isAccepted = Verdict.of(answer, 0, 0).possible();
-        for (int attempt = 1; isAccepted; attempt++) {
+        for (int attempt = 1; isAccepted && attempt <= ATTEMPTS; attempt++) {
             try (Result result = examine(context.home().members(job), waitsForHashes && attempt == 1)) {
                 List<Reason> lasting = result.reasons().stream()
                         .filter(reason -> !isBusy(reason))
