@@ -2,7 +2,7 @@
 # A virtual cluster on one machine. Each node has its own network, host name, mounts (/tmp, /dev/shm, /run/fulcrum),
 # process numbers and clock. The nodes can reach each other only through their network addresses.
 #
-#   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--debian] [--cpus F] [--memory MIB] [--swap MIB] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | status [--json] | down
+#   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--debian] [--cpus F] [--memory MIB] [--swap MIB] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | off NODE | on NODE | status [--json] | down
 #
 # The namespaces exist as long as the processes that hold them. Nothing is mounted or linked outside of these
 # namespaces. When these holders are dead, only the control groups of nodes and guests, the file of --swap and the
@@ -24,6 +24,7 @@ readonly console_host=250        # last number of the address of consoles
 readonly namespace_seconds=60    # timeout for a node's namespaces and mounts
 readonly stall_seconds=60        # after this time without progress, a node does not join any more
 readonly join_seconds=900        # timeout until all runtimes see each other, even with progress
+readonly rejoin_seconds=150      # timeout until a node that was off is a member again
 readonly end_seconds=120         # timeout for killed processes to end; the kernel first frees their memory
 readonly clock_step_seconds=1000 # the clock of node N is N steps ahead, which reveals a clock copied by a move
 
@@ -62,6 +63,8 @@ source "$here/parts/runtimes.sh"
 source "$here/parts/status.sh"
 # shellcheck source=packaging/lab/parts/ending.sh
 source "$here/parts/ending.sh"
+# shellcheck source=packaging/lab/parts/power.sh
+source "$here/parts/power.sh"
 
 find_java() {
   local home=${FULCRUM_JAVA_HOME:-}
@@ -159,7 +162,7 @@ up() {
   one_lab_at_a_time make_state_directory
   [ -z "$owner" ] || end_lab_with "$owner"
   name_nodes "$nodes"
-  [ -z "$cpus$memory" ] || touch "$state/limits"
+  [ -z "$cpus$memory" ] || echo "$cpus:$memory" >"$state/limits"
   [ -z "$swap" ] || add_swap
   if [ "${#machines[@]}" -gt 0 ]; then
     "$here/vm.sh" prepare >>"$state/lab.log" 2>&1 ||
@@ -204,6 +207,7 @@ enter() { # NODE CMD…
   shift
   [ $# -eq 0 ] || [ "$1" != -- ] || shift
   [ $# -gt 0 ] || usage 2
+  if is_off "$node"; then die 69 "$node is off; run ./fulcrum lab on $node"; fi
   init=$(init_of "$node") || die 69 "no node '$node' in lab '$lab'"
   if is_machine "$node"; then
     desk "$state/bin/lab-rsh" "$(sed -n 's/^bind.address=//p' "$state/$node/node.properties")" \
@@ -257,11 +261,13 @@ main() {
   readonly state=$labs/$lab
   verb=${1:-}
   [ $# -eq 0 ] || shift
-  case $verb in up | exec | desk | down) [ "$EUID" = 0 ] || die 77 "'lab $verb' requires root for namespaces" ;; esac
+  case $verb in up | exec | desk | off | on | down) [ "$EUID" = 0 ] || die 77 "'lab $verb' requires root for namespaces" ;; esac
   case $verb in
     up) locked up "$@" ;;
     exec) enter "$@" ;;
     desk) desk "$@" ;;
+    off) locked switch_off "$@" ;;
+    on) locked switch_on "$@" ;;
     status) status "$@" ;;
     down) locked sweep ;;
     is-up) is_up ;;

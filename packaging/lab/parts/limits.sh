@@ -64,12 +64,15 @@ guest_groups_of() { # NODE
 
 # Removes the control groups. This is possible only after the last process in them has ended.
 remove_groups() {
-  local node group
-  for node in '' $(node_names); do
-    for group in $(guest_groups_of "$node") $(groups_of "$node"); do
-      [ ! -d "$group" ] || until_deadline "$namespace_seconds" find "$group" -type d -delete 2>/dev/null ||
-        say "the control group $group is still in use"
-    done
+  local node
+  for node in '' $(node_names); do remove_groups_of "$node"; done
+}
+
+remove_groups_of() { # NODE
+  local group
+  for group in $(guest_groups_of "$1") $(groups_of "$1"); do
+    [ ! -d "$group" ] || until_deadline "$namespace_seconds" find "$group" -type d -delete 2>/dev/null ||
+      say "the control group $group is still in use"
   done
 }
 

@@ -141,7 +141,7 @@ await_booted() {
 }
 
 make_node() { # NODE NUMBER
-  local node=$1 number=$2 unshare_pid
+  local node=$1 number=$2
   if [[ " ${machines[*]} " == *" $node "* ]]; then
     make_machine "$node" "$number"
     return
@@ -149,6 +149,11 @@ make_node() { # NODE NUMBER
   mkdir "$state/$node"
   mkfifo "$state/$node/start"
   write_properties "$node" "$number"
+  boot_node "$node" "$number"
+}
+
+boot_node() { # NODE NUMBER
+  local node=$1 number=$2 unshare_pid
   # Because of --kill-child, the node ends when its unshare process ends.
   detach --fork --kill-child --mount-proc --pid --uts --ipc --mount --net \
     --time --monotonic $((number * clock_step_seconds)) --boottime $((number * clock_step_seconds)) \

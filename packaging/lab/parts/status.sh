@@ -7,7 +7,9 @@ is_up() {
 
 runtime_state() { # NODE
   local status
-  if status=$(runtime_exit "$1"); then
+  if is_off "$1"; then
+    echo off
+  elif status=$(runtime_exit "$1"); then
     printf 'ended with %s\n' "$status"
   elif ! init_of "$1" >/dev/null; then
     echo 'node is gone'

@@ -201,6 +201,16 @@ public final class Lab implements AutoCloseable {
         return new CommandResult(status, output.toString().getBytes(StandardCharsets.UTF_8), errors.toString());
     }
 
+    /** Cuts the power of a node. The other nodes see no connection end. */
+    public void off(String node) {
+        script("off", node).requireSuccess();
+    }
+
+    /** Boots a node that is off, and waits until the node is a member again. */
+    public void on(String node) {
+        script("on", node).requireSuccess();
+    }
+
     /** Runs a command of the lab script itself, such as {@code status}. */
     public CommandResult script(String... arguments) {
         return awaitResult(start(List.of(arguments)), TIMEOUT);

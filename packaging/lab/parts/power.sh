@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# A part of lab.sh: switches a node off and on.
+
+is_off() { [ -e "$state/$1/off" ]; } # NODE
+
+require_switchable() { # NODE
+  [ $# -eq 1 ] || usage 2
+  is_up && node_names | grep -qxF -- "$1" || die 69 "no node '$1' in lab '$lab'"
+  if is_machine "$1" || is_debian; then die 2 'nodes of --vm and --debian cannot be switched off and on'; fi
+}
+
+has_no_init() { ! init_of "$1" >/dev/null; } # NODE
+
+# Cuts the power of a node. The link goes first, so that the other nodes see no connection end.
+switch_off() { # NODE
+  local node=${1:-} init
+  require_switchable "$@"
+  if init=$(init_of "$node"); then
+    in_net "$init" ip -brief link show eth0 | awk '{ print $3 }' >"$state/$node/hardware-address" || true
+    in_net "$(recall "$state/bridge")" ip link set "to-$node" down || true
+    kill -9 "$init"
+    until_deadline "$end_seconds" has_no_init "$node" || die 1 "the processes of $node do not end"
+  fi
+  in_net "$(recall "$state/bridge")" ip link delete "to-$node" 2>/dev/null || true
+  remove_groups_of "$node"
+  touch "$state/$node/off"
+  say "$node is off"
+}
+
+sees() { seen_by "$1" 2>/dev/null | grep -qxF "$2"; } # NODE OTHER
+
+# True if a node and all running nodes have data from each other.
+has_rejoined() { # NODE
+  local other
+  if runtime_exit "$1" >/dev/null; then die 1 "the runtime of $1 has ended; see $state/$1/runtime.log"; fi
+  has_started "$1" || return 1
+  for other in $(node_names); do
+    [ "$(runtime_state "$other")" = running ] || continue
+    sees "$1" "$other" && sees "$other" "$1" || return 1
+  done
+}
+
+switch_on() { # NODE
+  local node=${1:-}
+  require_switchable "$@"
+  is_off "$node" || die 1 "$node is not off; run ./fulcrum lab off $node first"
+  cat "$state/$node/runtime.log" >>"$state/$node/runtime.earlier.log"
+  : >"$state/$node/runtime.log"
+  rm -f "$state/$node"/{ready,runtime.exit,off}
+  boot_node "$node" "${node#n}"
+  # The other nodes still have the old hardware address in their caches.
+  if [ -s "$state/$node/hardware-address" ]; then
+    in_net "$(init_of "$node")" ip link set eth0 address "$(cat "$state/$node/hardware-address")"
+  fi
+  start_runtime "$node"
+  if starts_runtimes; then
+    until_deadline "$rejoin_seconds" has_rejoined "$node" || die 1 "$node has not joined after $rejoin_seconds s"
+  fi
+  if has_limits; then
+    IFS=: read -r cpus memory <"$state/limits"
+    limit "$node"
+  fi
+  say "$node is on"
+}
