@@ -29,6 +29,7 @@
 
 #define ANSWER_TIMEOUT_MILLIS 20000
 #define BUSY_PAUSE_MILLIS 200
+#define MAX_NAME_BYTES 64
 #define MAX_BUSY_TRIES 300
 #define MAX_ANSWER_BYTES (64 * 1024)
 
@@ -41,6 +42,7 @@ struct options {
 	bool best;	  /* true if the node must move the program to the best node at the start */
 	const char *cpu;  /* "portable", "native", or NULL: the node decides */
 	const char *home; /* "best", "here", "chosen" (by another node), or NULL: the node decides */
+	const char *name; /* name of the job, or NULL */
 	bool or_else_run; /* true to run the program even if no node manages it */
 	int numpy;	  /* the result of numpy_version */
 };
@@ -64,7 +66,7 @@ static void print_error(const char *format, ...)
 static void usage(FILE *to)
 {
 	fputs("usage: fulcrum-run [--portable | --native] [--best] [--no-auto] [--other-clusters]\n"
-	      "                   [--home best|here] [--or-else-run] [--] PROG [ARGS...]\n"
+	      "                   [--home best|here] [--name NAME] [--or-else-run] [--] PROG [ARGS...]\n"
 	      "Runs a program so that Fulcrum can move it to another node.\n\n"
 	      "  --portable     allow only instructions that all nodes support, by environment\n"
 	      "                 variables; the default if the nodes differ\n"
@@ -73,6 +75,7 @@ static void usage(FILE *to)
 	      "  --home best    start the program on the best node, which becomes its home;\n"
 	      "                 for scripts and make; needs a shared working directory\n"
 	      "  --home here    start the program on this node, also with run.home=best\n"
+	      "  --name NAME    show the job with this name in 'fulcrum jobs'\n"
 	      "  --no-auto      move the program only on request\n"
 	      "  --other-clusters  allow automatic moves to other sites\n"
 	      "  --or-else-run  run the program even if no node manages it\n"
@@ -86,7 +89,8 @@ static void usage(FILE *to)
 
 static bool send_request(const struct conversation *connection, const struct options *options)
 {
-	char question[192];
+	char question[320];
+	char name[MAX_NAME_BYTES + 16] = "";
 	char home[32] = "";
 	char cpu[32] = "";
 	char numpy[32] = "";
@@ -96,12 +100,14 @@ static bool send_request(const struct conversation *connection, const struct opt
 		snprintf(cpu, sizeof(cpu), ",\"cpu\":\"%s\"", options->cpu);
 	if (options->home != NULL)
 		snprintf(home, sizeof(home), ",\"home\":\"%s\"", options->home);
+	if (options->name != NULL)
+		snprintf(name, sizeof(name), ",\"name\":\"%s\"", options->name);
 	if (options->numpy != 0)
 		snprintf(numpy, sizeof(numpy), ",\"numpy\":%d", options->numpy);
-	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld%s%s%s%s%s%s}\n",
+	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld%s%s%s%s%s%s%s}\n",
 			  (long)getpid(), numpy,
 			  options->automatic ? "" : ",\"auto\":false", options->best ? ",\"best\":true" : "",
-			  options->other_clusters ? ",\"others\":true" : "", cpu, home);
+			  options->other_clusters ? ",\"others\":true" : "", cpu, home, name);
 
 	return conversation_send(connection, question, (size_t)length);
 }
@@ -212,7 +218,7 @@ static enum outcome register_with_node(const struct options *options)
 /* Runs the program with another home node. Returns only if the program must start on this node. */
 static void run_at_other_home(const struct options *options, char **program)
 {
-	const char *words[8] = {"--home=chosen"};
+	const char *words[10] = {"--home=chosen"};
 	int count = 1;
 
 	if (options->cpu != NULL)
@@ -223,6 +229,10 @@ static void run_at_other_home(const struct options *options, char **program)
 		words[count++] = "--other-clusters";
 	if (options->or_else_run)
 		words[count++] = "--or-else-run";
+	if (options->name != NULL) {
+		words[count++] = "--name";
+		words[count++] = options->name;
+	}
 	words[count] = "--";
 	run_on_other_node(ticket, words, program);
 }
@@ -261,6 +271,20 @@ static int execute(char **program)
 	return error == ENOENT ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE;
 }
 
+/* Returns the name of a job, which needs no escapes in JSON. Exits if the name is invalid. */
+static const char *checked_name(const char *name)
+{
+	bool valid = *name != '\0' && strlen(name) <= MAX_NAME_BYTES;
+
+	for (const char *at = name; *at != '\0'; at++)
+		valid = valid && (unsigned char)*at >= ' ' && *at != '"' && *at != '\\';
+	if (!valid) {
+		print_error("--name takes 1 to %d bytes, without control codes, \" and \\", MAX_NAME_BYTES);
+		exit(EXIT_USAGE);
+	}
+	return name;
+}
+
 /* Reads the options. Returns the index of the program in argv. Exits after --help, --version or a usage error. */
 static int parse(int argc, char **argv, struct options *options)
 {
@@ -268,6 +292,7 @@ static int parse(int argc, char **argv, struct options *options)
 					      {"native", no_argument, NULL, 'n'},
 					      {"best", no_argument, NULL, 'b'},
 					      {"home", required_argument, NULL, 'm'},
+					      {"name", required_argument, NULL, 'j'},
 					      {"no-auto", no_argument, NULL, 'a'},
 					      {"other-clusters", no_argument, NULL, 'c'},
 					      {"or-else-run", no_argument, NULL, 'o'},
@@ -295,6 +320,9 @@ static int parse(int argc, char **argv, struct options *options)
 				print_error("--home must be best or here, not '%s'", optarg);
 				exit(EXIT_USAGE);
 			}
+			break;
+		case 'j':
+			options->name = checked_name(optarg);
 			break;
 		case 'a':
 			options->automatic = false;

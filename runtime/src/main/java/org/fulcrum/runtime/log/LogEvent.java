@@ -36,6 +36,11 @@ public final class LogEvent {
     public static final Marker PROGRAM_RECOVERED = MarkerFactory.getMarker("program.recovered");
     public static final Marker HOST_DISCONNECTED = MarkerFactory.getMarker("host.disconnected");
     public static final Marker JOB_STARTED = MarkerFactory.getMarker("job.started");
+    public static final Marker JOB_MOVED = MarkerFactory.getMarker("job.moved");
+    public static final Marker JOB_MOVE_FAILED = MarkerFactory.getMarker("job.move-failed");
+    public static final Marker JOB_ARRIVED = MarkerFactory.getMarker("job.arrived");
+    public static final Marker JOB_RESOLVED = MarkerFactory.getMarker("job.resolved");
+    public static final Marker JOB_LOST = MarkerFactory.getMarker("job.lost");
     public static final Marker GUEST_KILLED = MarkerFactory.getMarker("guest.killed");
     public static final Marker GUEST_DISTURBED = MarkerFactory.getMarker("guest.disturbed");
     public static final Marker HOME_DISCONNECTED = MarkerFactory.getMarker("home.disconnected");

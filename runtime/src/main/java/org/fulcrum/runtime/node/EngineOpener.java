@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.node;
 
+import org.fulcrum.runtime.move.job.JobMoves;
+
 import java.io.IOException;
 import java.util.function.BiFunction;
 import org.fulcrum.runtime.abi.CpuFeatures;
@@ -26,13 +28,14 @@ public interface EngineOpener {
      * @param cpu processor features of the node that programs may use
      * @param jobTickets opens the stream port for one job of an owner, whose caller is on the given node
      * @param jobConnections the connections of jobs with other nodes
+ * @param jobMoves moves whole jobs
      */
     record RunningEngine(
             Engine engine,
             StreamServer streamPort,
             CpuFeatures cpu,
             BiFunction<JobOwner, Identity, JobTicket> jobTickets,
-            JobConnections jobConnections) {}
+            JobConnections jobConnections, JobMoves jobMoves) {}
 
     /**
      * Starts the engine.

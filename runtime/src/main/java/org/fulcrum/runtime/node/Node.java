@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.node;
 
+import org.fulcrum.runtime.node.jobs.NodeJobs;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -172,7 +174,7 @@ public final class Node implements AutoCloseable {
                     membership.clusterState(),
                     this::snapshotForMetrics,
                     credentials,
-                    working.map(w -> w.shared().engine()))::close;
+                    working.map(w -> w.shared().engine()), working.map(w -> w.shared().jobs()))::close;
         } catch (IOException failed) {
             LOG.error(
                     LogEvent.METRICS_FAILED,
@@ -243,11 +245,13 @@ public final class Node implements AutoCloseable {
                     membership::refreshOwnReport);
             NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation, config.timeouts());
             engine.onEndedMove(archive::moveEnded);
-            RequestServer requestServer = requests.answerWith(
-                    homeRequests, new PolicyCommands(membership), archive.server(), config.clusterPort());
+            InetSocketAddress streamPort = new InetSocketAddress(config.bindAddress(), opened.streamPort().port());
+NodeJobs jobs = new NodeJobs(new NodeJobs.Parts(membership, engine, opened.jobMoves(), nodeDrain, access.people(), jobRules, opened.jobConnections(), archive, streamPort), config.stateDirectory());
+RequestServer requestServer = requests.answerWith(
+                    homeRequests, new PolicyCommands(membership), archive.server(), jobs, config.clusterPort());
             engine.setGuestCheck(steering::refusal);
             engine.onChange(changed -> membership.reportUrgently());
-            engine.onNewDescendant(placement::descendantManaged);
+            engine.onNewDescendant(child -> { if (!jobs.areLeaving()) { placement.descendantManaged(child); } });
             String address = config.bindAddress() + ":" + opened.streamPort().port();
             HeapTrimmer heapTrimmer = HeapTrimmer.ofThisJvm();
             membership.startHeartbeat(
@@ -272,11 +276,11 @@ public final class Node implements AutoCloseable {
                         heapTrimmer.trimIfGrown();
                     });
             archive.start();
-            nodeDrain.start();
+            jobs.start(); nodeDrain.start();
             placement.start();
             FramedRequests.serve(opened.streamPort(), requestServer::serve);
             ClusterOperator.NodeParts shared = new ClusterOperator.NodeParts(
-                    homeRequests, engine, placement, new JobHosts(inputs), jobRules, opened.jobConnections());
+                    homeRequests, engine, placement, new JobHosts(inputs), jobRules, opened.jobConnections(), jobs);
             // The local socket opens last. All parts that answer local callers are ready by then.
             return new Node(
                     liveConfig,
@@ -361,13 +365,13 @@ public final class Node implements AutoCloseable {
     private void closeAll() {
         NodeConfig.StopRules rules = liveConfig.current().stopRules();
         working.ifPresent(w -> w.speedMonitor().close());
-        working.ifPresent(w -> w.shared().placement().close());
+        working.ifPresent(w -> w.shared().placement().close()); working.ifPresent(w -> w.shared().jobs().pauseDrain());
         working.filter(w -> rules.guestsMoveToOtherNodes()).ifPresent(w -> moveGuestsAway(w.nodeDrain()));
         working.ifPresent(w -> w.nodeDrain().close());
         server.close();
         working.ifPresent(w -> w.shared().engine().stop(ownStayForRestart.orElse(rules.ownStayAway())));
         working.ifPresent(w -> w.requestServer().close());
-        closeMetrics.run();
+        working.ifPresent(w -> w.shared().jobs().close()); closeMetrics.run();
         working.ifPresent(w -> w.archive().close());
         membership.close();
         working.flatMap(EngineParts::decisionLog).ifPresent(DecisionLog::close);

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.scheduling;
 
+import java.util.Optional;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -57,9 +59,17 @@ public final class AvailabilityFile {
         }
     }
 
-    /** Stores the availability. */
-    void write(NodeAvailability availability) throws IOException {
-        Properties properties = new Properties();
+    /** Returns the stored options of {@code drain --jobs}; empty after all other orders. */
+Optional<JobDrainOrder> readJobOrder() {
+ try { Properties properties = file.read();
+ Optional<Instant> deadline = Optional.ofNullable(properties.getProperty("deadline")).map(Instant::parse);
+ return Optional.ofNullable(properties.getProperty("jobs")).map(how -> new JobDrainOrder(how.equals("nohup"), deadline));
+ } catch (IOException | DateTimeException unreadable) { return Optional.empty(); } }
+
+/** Stores the availability. */
+void write(NodeAvailability availability, Optional<JobDrainOrder> jobs) throws IOException { Properties properties = new Properties();
+jobs.ifPresent(order -> properties.setProperty("jobs", order.nohup() ? "nohup" : "yes"));
+jobs.flatMap(JobDrainOrder::deadline).ifPresent(time -> properties.setProperty("deadline", time.toString()));
         properties.setProperty("state", availability.state().name());
         properties.setProperty("reason", availability.reason());
         properties.setProperty("by", availability.orderedBy());

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.scheduling;
 
+import java.util.function.Supplier;
+
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -71,7 +73,7 @@ public final class NodeDrain implements AutoCloseable {
 
     private final Thread thread = Thread.ofPlatform().daemon().name("drainage").unstarted(this::run);
     private volatile NodeAvailability availability;
-    private boolean stopping;
+    private volatile Optional<JobDrainOrder> jobOrder; private volatile boolean drainStored; private Supplier<List<String>> jobNeeds = List::of; private boolean stopping;
     private long plannedNanos;
 
     /** The latest attempt to move a program to another node. */
@@ -108,7 +110,7 @@ public final class NodeDrain implements AutoCloseable {
         this.targets = new DrainTargets(inputs, engine);
         this.file = file;
         this.onChange = onChange;
-        availability = file.read();
+        availability = file.read(); drainStored = availability.isDrainOrdered(); jobOrder = drainStored ? file.readJobOrder() : Optional.empty();
         updateEngine();
     }
 
@@ -122,13 +124,20 @@ public final class NodeDrain implements AutoCloseable {
         return availability;
     }
 
-    /**
-     * Carries out an order: cordon, drain or open.
-     *
-     * @param by user and node that give the order
-     */
-    public synchronized NodeAvailability changeAvailability(Order order, String reason, String by)
-            throws OperatorException {
+    /** Returns whether a person has ordered a drain. The stop of the runtime does not count. */
+public boolean isDrainStored() { return drainStored; }
+
+/** Returns the options of the drain if jobs leave as a whole. This class then moves only the guests. */
+public Optional<JobDrainOrder> jobOrder() { return jobOrder; }
+
+/** Sets the source of the jobs that still need this node, one line each. The source must not block. */
+public synchronized void setJobNeeds(Supplier<List<String>> needs) { jobNeeds = needs; }
+
+/** Carries out an order: cordon, drain or open. {@code by} names the user and node that give the order. */
+public NodeAvailability changeAvailability(Order order, String reason, String by) throws OperatorException { return changeAvailability(order, reason, by, Optional.empty()); }
+
+/** Carries out an order, which may be a drain of whole jobs. */
+public synchronized NodeAvailability changeAvailability(Order order, String reason, String by, Optional<JobDrainOrder> jobs) throws OperatorException {
         if (reason.length() > NodeAvailability.MAX_REASON_CHARS) {
             throw new OperatorException(
                     "bad-request", "a reason can have at most " + NodeAvailability.MAX_REASON_CHARS + " characters");
@@ -142,14 +151,14 @@ public final class NodeDrain implements AutoCloseable {
                         State.DRAINING, reason, by, now, targets.programsHere().size(), List.of());
         };
         try {
-            file.write(next);
+            file.write(next, jobs);
         } catch (IOException e) {
             throw new OperatorException(
                     "not-kept", "node " + inputs.self() + " cannot save its new availability: " + e.getMessage());
         }
         LOG.info(LogEvent.NODE_AVAILABILITY, "{} ordered {}: this node is now {}", by, order, next.describe());
         attempts.values().removeIf(attempt -> !attempt.inProgress);
-        failedTargets.clear();
+        jobOrder = jobs; drainStored = next.isDrainOrdered(); failedTargets.clear();
         planned.clear();
         setAvailability(next);
         return next;
@@ -206,7 +215,7 @@ public final class NodeDrain implements AutoCloseable {
 
     /** Returns the programs that must leave the node. */
     private List<ProcessKey> programsToMove() {
-        return stopping ? targets.guests().toList() : targets.programsHere();
+        return stopping || jobOrder.isPresent() ? targets.guests().toList() : targets.programsHere();
     }
 
     private void run() {
@@ -258,12 +267,10 @@ public final class NodeDrain implements AutoCloseable {
         attempts.keySet().retainAll(Set.copyOf(programs));
         failedTargets.keySet().removeIf(id -> !attempts.containsKey(NodeViews.processKey(id)));
         startMoves(programs);
-        List<String> stuck = programs.stream()
-                .flatMap(this::failure)
-                .limit(NodeAvailability.MAX_STUCK)
-                .toList();
-        setAvailability(
-                availability.withState(programs.isEmpty() ? State.DRAINED : State.DRAINING, programs.size(), stuck));
+        List<String> jobs = jobOrder.isPresent() ? jobNeeds.get() : List.of();
+List<String> stuck = Stream.concat(programs.stream().flatMap(this::failure), jobs.stream()).limit(NodeAvailability.MAX_STUCK).toList();
+int left = programs.size() + jobs.size();
+setAvailability(availability.withState(left == 0 ? State.DRAINED : State.DRAINING, left, stuck));
     }
 
     private void startMoves(List<ProcessKey> programs) {

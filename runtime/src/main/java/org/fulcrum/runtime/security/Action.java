@@ -11,7 +11,8 @@ public enum Action {
     CLASS(Role.OWNER, "change the terms of a program"),
     ADOPT(Role.OWNER, "let Fulcrum manage a program"),
     RUN(Role.OWNER, "start a program"),
-    DRAIN_PLAN(Role.OPERATOR, "see the plan of a drain"),
+    KILL(Role.OWNER, "signal a job"),
+DRAIN_PLAN(Role.OPERATOR, "see the plan of a drain"),
     DRAIN(Role.OPERATOR, "drain a node"),
     CORDON(Role.OPERATOR, "cordon a node"),
     UNDRAIN(Role.OPERATOR, "undrain a node"),
@@ -20,7 +21,8 @@ public enum Action {
     SITE(Role.ADMIN, "detach a site or attach it again"),
     KEY(Role.ADMIN, "forbid or allow a node or person"),
     KEY_PLAN(Role.ADMIN, "see which programs end when a node is forbidden"),
-    RELOAD(Role.ADMIN, "reload the configuration of a node"),
+    RESOLVE(Role.ADMIN, "decide about a job whose move is in doubt"),
+RELOAD(Role.ADMIN, "reload the configuration of a node"),
     /** A step of a move or of a message between two nodes. */
     NODE_REQUEST(Role.ADMIN, "send the requests of nodes");
 

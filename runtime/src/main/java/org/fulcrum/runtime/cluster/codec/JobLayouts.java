@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.cluster.codec;
 
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import java.util.List;
+
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
@@ -7,9 +10,20 @@ import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.job.JobOwner;
 import org.fulcrum.runtime.job.JobTicket;
 
-/** Layouts of the messages with which a job gets another home node. */
+/** Layouts of the messages about jobs. */
 final class JobLayouts {
-    private JobLayouts() {}
+    private static final List<JobRequest.Kind> KINDS = List.of(JobRequest.Kind.values());
+
+private JobLayouts() {}
+
+static MessageLayout<ControlMessage.JobControlQuestion> controlQuestion() {
+ return new MessageLayout<>(1, (out, m) -> { out.writeLong(m.id()); WireFields.constant(out, KINDS, m.request().kind()); WireFields.text(out, m.request().job()); out.writeInt(m.request().pid()); WireFields.text(out, m.request().text()); out.writeInt(m.request().number()); out.writeBoolean(m.request().nohup()); out.writeBoolean(m.request().allowsCpuMismatch()); },
+ in -> new ControlMessage.JobControlQuestion(in.readLong(), new JobRequest(WireFields.constant(in, KINDS), WireFields.text(in), in.readInt(), WireFields.text(in), in.readInt(), in.readBoolean(), in.readBoolean())));
+}
+
+static MessageLayout<ControlMessage.JobControlAnswer> controlAnswer() {
+ return new MessageLayout<>(1, (out, m) -> { out.writeLong(m.id()); WireFields.longText(out, m.json()); }, in -> new ControlMessage.JobControlAnswer(in.readLong(), WireFields.longText(in)));
+}
 
     static MessageLayout<ControlMessage.JobQuestion> question() {
         return new MessageLayout<>(

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.cluster.request;
 
+import org.fulcrum.runtime.cluster.message.JobRequest;
+
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -33,7 +35,7 @@ final class RequestDispatcher {
     private final Credentials credentials;
     private final PeerRequestHandler handler;
     private final PolicyOrders policy;
-    private final ArchiveRequests archive;
+    private final ArchiveRequests archive; private final JobRequest.Handler jobs;
     private final AccessControl access;
     private final Peers peers;
     private final MemberDirectory directory;
@@ -45,7 +47,7 @@ final class RequestDispatcher {
             Credentials credentials,
             PeerRequestHandler handler,
             PolicyOrders policy,
-            ArchiveRequests archive,
+            ArchiveRequests archive, JobRequest.Handler jobs,
             AccessControl access,
             Peers peers,
             MemberDirectory directory,
@@ -53,7 +55,7 @@ final class RequestDispatcher {
         this.credentials = credentials;
         this.handler = handler;
         this.policy = policy;
-        this.archive = archive;
+        this.archive = archive; this.jobs = jobs;
         this.access = access;
         this.peers = peers;
         this.directory = directory;
@@ -108,7 +110,8 @@ final class RequestDispatcher {
                                 ? new ControlMessage.MoveEnded(id, result)
                                 : new ControlMessage.ErrorAnswer(id, "internal", failed.toString())));
             } else {
-                finish.accept(carryOutAndRecord(peer, address, request));
+                if (request.question() instanceof ControlMessage.JobControlQuestion q && q.request().kind().isSlow()) { reply.accept(new ControlMessage.MoveAccepted(id)); }
+finish.accept(carryOutAndRecord(peer, address, request));
             }
         } catch (OperatorException refused) {
             finish.accept(ControlMessage.ErrorAnswer.of(id, refused));
@@ -162,7 +165,8 @@ final class RequestDispatcher {
                 new ControlMessage.FilesAnswer(id, handler.compareFiles(q.user(), q.files()));
             case ControlMessage.MailQuestion q -> new ControlMessage.MailAnswer(id, findMailbox(peer, q.query()));
 
-            case ControlMessage.ArchiveQuestion q -> archive.read(q, caller);
+            case ControlMessage.JobControlQuestion q -> jobs.answer(q, caller);
+case ControlMessage.ArchiveQuestion q -> archive.read(q, caller);
             case ControlMessage.DismissQuestion q -> archive.dismiss(q, caller);
             case ControlMessage.MoveQuestion q -> throw new IllegalArgumentException("a move has two answers");
         };

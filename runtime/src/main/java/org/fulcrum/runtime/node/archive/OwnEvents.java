@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.node.archive;
 
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.move.job.Job;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +87,11 @@ final class OwnEvents {
                 .orderedBy(asker, byNode && activity.askedBy().isEmpty(), reason));
     }
 
-    /** The engine stores no cause if the home node stops, so the stored cause may be that of an earlier homecoming. */
+    void jobChanged(JobEvent change, long nowMillis) { Job job = change.job();
+ StoredProgram first = job.firstPid() > 0 ? new StoredProgram(self, job.firstPid(), job.uid(), job.user(), job.command()) : null;
+ sink.accept(event(nowMillis, change.kind(), self, change.result(), "job " + job.id() + " " + change.detail()).about(first, change.to()).orderedBy(change.askedBy(), false, change.reason())); }
+
+/** The engine stores no cause if the home node stops, so the stored cause may be that of an earlier homecoming. */
     private static String homecomingReason(ProcessStatus process) {
         return "must come home"
                 + process.lastHomecomingCause()
@@ -109,7 +116,8 @@ final class OwnEvents {
                                 result,
                                 Action.of(q.order()).word() + " " + self + end)
                         .orderedBy(asker, false, q.reason()));
-            case ControlMessage.PolicyQuestion q -> {
+            case ControlMessage.JobControlQuestion q when q.request().kind() == JobRequest.Kind.DRAIN -> sink.accept(event(nowMillis, ClusterEvent.Kind.DRAIN, self, result, "drain " + self + " --jobs" + end).orderedBy(asker, false, q.request().text()));
+case ControlMessage.PolicyQuestion q -> {
                 String changes =
                         q.changes().entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
                 sink.accept(event(nowMillis, ClusterEvent.Kind.POLICY, "", result, "set " + changes + end)

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.node.metrics;
 
+import org.fulcrum.runtime.node.jobs.NodeJobs;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -59,12 +61,13 @@ public final class MetricsServer implements AutoCloseable {
             ClusterState cluster,
             Supplier<ClusterSnapshot> snapshots,
             Credentials credentials,
-            Optional<Engine> engine)
+            Optional<Engine> engine, Optional<NodeJobs> jobs)
             throws IOException {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new NodeMeters(cluster, credentials, registry).bind();
         engine.ifPresent(running -> new EngineMeters(running).bindTo(registry));
-        OutageMeters outages = new OutageMeters(registry);
+        jobs.ifPresent(own -> new JobMeters(own).bindTo(registry));
+OutageMeters outages = new OutageMeters(registry);
         return new MetricsServer(address, () -> {
             outages.update(snapshots.get());
             return registry.scrape();

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.node.operator;
 
+import org.fulcrum.runtime.node.jobs.NodeJobs;
+
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -78,6 +80,7 @@ public class ClusterOperator implements Operator {
      * @param jobHosts finds the best nodes for the processes of a job
      * @param jobRules settings for jobs with another home node
      * @param jobConnections the connections of jobs with other nodes
+ * @param jobs the jobs whose home is the node
      */
     public record NodeParts(
             HomeNodeRequests homeRequests,
@@ -85,7 +88,7 @@ public class ClusterOperator implements Operator {
             Placement placement,
             JobHosts jobHosts,
             Supplier<JobRules> jobRules,
-            JobConnections jobConnections) {}
+            JobConnections jobConnections, NodeJobs jobs) {}
 
     /** Creates the operator of a caller. {@code view} names the caller, and what the caller may see. */
     public ClusterOperator(Visibility view, MemberParts member) {

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.node.requests;
 
+import org.fulcrum.runtime.api.MoveResult;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.Optional;
@@ -23,7 +25,10 @@ final class LocalReplies {
         return json;
     }
 
-    /** Waits for a result. Throws an error if there is no result after 15 s. */
+    /** Returns the answer to an accepted move. The result is empty if the caller does not wait. */
+static JsonObject move(Optional<MoveResult> result) { JsonObject answer = new JsonObject(); answer.addProperty("ok", result.map(MoveResult::succeeded).orElse(true)); answer.addProperty("accepted", true); result.ifPresent(r -> answer.add("result", SnapshotJson.result(r))); return answer; }
+
+/** Waits for a result. Throws an error if there is no result after 15 s. */
     static <T> T await(CompletableFuture<T> answer) throws OperatorException {
         return awaitAtMost(answer, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS))
                 .orElseThrow(() -> new OperatorException(

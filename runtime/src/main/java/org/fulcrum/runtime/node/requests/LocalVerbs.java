@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.node.requests;
 
+import org.fulcrum.runtime.node.socket.VerbHandler.Progress;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
@@ -33,7 +35,7 @@ import org.fulcrum.runtime.security.Caller;
 /**
  * Handles the requests at the local socket. This class handles {@code register}, {@code started}, {@code adopt},
  * {@code snapshot}, {@code lanes}, {@code explain}, {@code migrate} and {@code terms}. {@link NodeVerbs} handles
- * requests about nodes, and {@link SelfService} handles requests of a process about itself. The rights of a caller
+ * requests about nodes, {@link JobVerbs} those about jobs, and {@link SelfService} handles requests of a process about itself. The rights of a caller
  * depend only on the uid that the kernel reports, never on the request.
  */
 public final class LocalVerbs implements VerbHandler {
@@ -64,8 +66,7 @@ public final class LocalVerbs implements VerbHandler {
         String verb = fields.text("verb");
         return switch (verb) {
             case "register" -> register(operator, fields, caller);
-            case "adopt" -> adoptAndAudit(operator, fields.number("pid"));
-            case "started" -> started(fields, caller);
+            case "adopt" -> adoptAndAudit(operator, fields.number("pid"), optionalBoolean(fields, "job").orElse(false)); case "started" -> started(fields, caller);
             case "snapshot" -> snapshot(operator);
             case "lanes" -> lanes(user);
             case "explain" -> explain(operator, fields);
@@ -83,7 +84,7 @@ public final class LocalVerbs implements VerbHandler {
             case "events" -> securityVerbs.events(user, fields);
             case "console" -> ConsoleCalls.answer(operator, fields, member.self());
             case "move", "join", "invite", "where" -> selfService.answer(verb, fields, caller, operator, progress);
-            default -> throw new OperatorException("unknown-verb", "no such verb: " + verb);
+            default -> new JobVerbs(member, access.viewOf(user), fields, this::launchedProcess).answer(verb);
         };
     }
 
@@ -94,7 +95,7 @@ public final class LocalVerbs implements VerbHandler {
     private JsonObject register(ClusterOperator operator, RequestFields fields, PeerCredentials caller)
             throws OperatorException {
         int pid = fields.number("pid");
-        if (pid != caller.pid()) {
+        if (pid != caller.pid() && member.nodeParts().filter(local -> local.jobs().starts().hasInnerPid(caller.pid(), pid)).isEmpty()) {
             throw access.auditFailure(
                     operator.caller(),
                     Operation.on(Action.RUN, member.self(), pid, ""),
@@ -108,7 +109,7 @@ public final class LocalVerbs implements VerbHandler {
                 LocalReplies.ok(
                         "ticket",
                         new JsonPrimitive(node + " " + ticket.host() + " " + ticket.port() + " " + ticket.token()));
-            case HomeChoice.ThisNode here -> registerHere(operator, fields, pid, here);
+            case HomeChoice.ThisNode here -> registerHere(operator, fields, caller.pid(), here);
         };
     }
 
@@ -124,10 +125,11 @@ public final class LocalVerbs implements VerbHandler {
             environment.add(
                     "FULCRUM_MAILBOXES=" + member.nodeParts().get().engine().mailboxDirectory(pid));
         }
-        answer.add("environment", environment);
+        member.nodeParts().flatMap(local -> local.jobs().starts().launched(pid, fields.optionalText("name").orElse(""))).ifPresent(environment::add);
+answer.add("environment", environment);
         boolean best = fields.optionalText("best").filter("true"::equals).isPresent();
         if (!here.isBest()) {
-            member.nodeParts().ifPresent(local -> local.placement().launched(new ProcessKey(member.self(), pid), best));
+            member.nodeParts().filter(local -> !local.jobs().areLeaving()).ifPresent(local -> local.placement().launched(new ProcessKey(member.self(), pid), best));
         }
         here.obstacle().ifPresent(reason -> answer.addProperty("notice", "the job starts on this node: " + reason));
         return answer;
@@ -157,7 +159,9 @@ public final class LocalVerbs implements VerbHandler {
      * Returns the process that a request names. The pid of a launcher stands for its job, if both have the same owner.
      */
     private ProcessKey process(RequestFields fields) throws OperatorException {
-        ProcessKey named = fields.process("process", member.self());
+        return launchedProcess(fields.process("process", member.self())); }
+
+private ProcessKey launchedProcess(ProcessKey named) {
         return named.home().equals(member.self())
                 ? startedJobs.jobOf(named.pid(), this::belongsTo).orElse(named)
                 : named;
@@ -244,18 +248,22 @@ public final class LocalVerbs implements VerbHandler {
                 "terms", SnapshotJson.terms(LocalReplies.await(operator.changeTerms(process(fields), change))));
     }
 
-    private JsonObject adoptAndAudit(ClusterOperator operator, int pid) throws OperatorException {
+    private JsonObject adoptAndAudit(ClusterOperator operator, int pid, boolean needsJob) throws OperatorException {
         Operation operation = Operation.on(Action.ADOPT, member.self(), pid, "");
         try {
             JsonObject answer = adopt(operator, pid, ProcessTerms.Change.NONE);
-            access.auditSuccess(operator.caller(), operation);
+            addJob(answer, pid, needsJob); access.auditSuccess(operator.caller(), operation);
             return answer;
         } catch (OperatorException refused) {
             throw access.auditFailure(operator.caller(), operation, refused);
         }
     }
 
-    private static JsonObject adopt(ClusterOperator operator, int pid, ProcessTerms.Change terms)
+    /** Adds the job of an adopted process to an answer. A process can be managed even if it cannot become a job. */
+private void addJob(JsonObject answer, int pid, boolean needsJob) throws OperatorException {
+ try { answer.addProperty("job", member.nodeParts().orElseThrow().jobs().starts().adopted(pid)); } catch (OperatorException impossible) { if (needsJob) { throw impossible; } } }
+
+private static JsonObject adopt(ClusterOperator operator, int pid, ProcessTerms.Change terms)
             throws OperatorException {
         ProcessKey key = LocalReplies.await(operator.adopt(pid, terms));
         JsonObject json = new JsonObject();
@@ -289,11 +297,7 @@ public final class LocalVerbs implements VerbHandler {
             progress.send(progressLine(operator, process));
             result = LocalReplies.awaitAtMost(pendingResult, PROGRESS_MILLIS);
         }
-        JsonObject answer = new JsonObject();
-        answer.addProperty("ok", result.map(MoveResult::succeeded).orElse(true));
-        answer.addProperty("accepted", true);
-        result.ifPresent(r -> answer.add("result", SnapshotJson.result(r)));
-        return answer;
+        return LocalReplies.move(result);
     }
 
     private static JsonObject progressLine(ClusterOperator operator, ProcessKey process) {

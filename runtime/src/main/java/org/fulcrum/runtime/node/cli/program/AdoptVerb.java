@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.node.cli.program;
 
+import picocli.CommandLine.Option;
+
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
@@ -25,10 +27,12 @@ public final class AdoptVerb extends Verb {
     @Parameters(paramLabel = "PID", description = "Process id on this node.")
     private int pid;
 
+@Option(names = "--job", description = "Print the job of the process and its descendants; fail if they cannot be a job.") private boolean job;
+
     @Override
     protected int run(LocalClient node) throws IOException {
         JsonObject request = request("adopt");
-        request.addProperty("pid", pid);
+        request.addProperty("pid", pid); request.addProperty("job", job);
         JsonObject answer = node.ask(request, Verb::ignoreProgress);
         if (!isOk(answer)) {
             return printRefusal(answer);
@@ -36,7 +40,7 @@ public final class AdoptVerb extends Verb {
         if (json()) {
             print(answer);
         } else {
-            out().println(Tables.text(answer, "home") + ":" + Tables.text(answer, "pid") + " is now a managed process");
+            out().println(Tables.text(answer, "home") + ":" + Tables.text(answer, "pid") + (job ? " belongs to job " + Tables.text(answer, "job") : " is now a managed process"));
             out().flush();
         }
         return ExitStatus.DONE;

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.node.cli.program;
 
+import picocli.CommandLine.Option;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -36,10 +38,14 @@ public final class ExplainVerb extends Verb {
     @Parameters(index = "1", arity = "0..1", paramLabel = "NODE|home|best", description = "Target of the move.")
     private @Nullable String to;
 
-    @Override
+    @Option(names = "--job", description = "Check a whole job. Name the job by its id or by one of its processes.") private boolean job;
+
+@Option(names = "--nohup", description = "With --job: free the job from terminals and pipes of its old home.") private boolean nohup;
+
+@Override
     protected int run(LocalClient node) throws IOException {
-        JsonObject request = request("explain");
-        request.addProperty("process", process);
+        if (nohup && !job) { return fail(ExitStatus.USAGE, "--nohup requires --job"); }
+JsonObject request = request(job ? "job-explain" : "explain"); request.addProperty(job ? "job" : "process", process); request.addProperty("nohup", nohup);
         if (to != null) {
             request.addProperty("to", to);
         }

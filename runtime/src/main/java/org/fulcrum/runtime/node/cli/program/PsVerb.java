@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.node.cli.program;
 
+import org.fulcrum.runtime.node.cli.job.JobsVerb;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -40,9 +42,12 @@ public final class PsVerb extends Verb {
     @Option(names = "--lanes", description = "Show instead how local processes exchange messages.")
     private boolean lanes;
 
+@Option(names = "--tree", description = "Show the processes below their jobs.") private boolean tree;
+
     @Override
     protected int run(LocalClient node) throws IOException {
-        return lanes ? showLanes(node) : showProcesses(node);
+        if (tree) { return lanes ? fail(ExitStatus.USAGE, "give either --tree or --lanes") : JobsVerb.printTree(this, node, all); }
+return lanes ? showLanes(node) : showProcesses(node);
     }
 
     private int showLanes(LocalClient node) throws IOException {

@@ -26,7 +26,7 @@ public final class RunVerb implements Callable<Integer> {
             arity = "1..*",
             paramLabel = "[FLAGS] -- PROG ARGS",
             description = "Flags of fulcrum-run (--portable, --native, --best, --home best|here, --no-auto,"
-                    + " --other-clusters, --or-else-run), then the program and its arguments.")
+                    + " --name NAME, --other-clusters, --or-else-run), then the program and its arguments.")
     private List<String> words = List.of();
 
     @Override

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.node.cli.text;
 
+import com.google.gson.JsonPrimitive;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
+
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -92,7 +96,27 @@ public abstract class Verb implements Callable<Integer> {
         return node.ask(request, progress);
     }
 
-    /** Sends a request, and prints one field of the answer: as JSON, or as the lines that {@code format} returns. */
+    /** Sends a request that may be repeated, on a new connection. Tries for 2 min, because the node may be restarting. */
+public final JsonObject askAgain(JsonObject request) throws IOException {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+    while (!Thread.currentThread().isInterrupted()) {
+        boolean isLastTry = System.nanoTime() - deadline >= 0;
+        try (LocalClient node = LocalClient.connect(socket)) {
+            JsonObject answer = node.ask(request, Verb::ignoreProgress);
+            if (isLastTry || !new JsonPrimitive("busy").equals(answer.get("code"))) {
+                return answer;
+            }
+        } catch (IOException absent) {
+            if (isLastTry) {
+                throw absent;
+            }
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+    }
+    throw new IOException("interrupted");
+}
+
+/** Sends a request, and prints one field of the answer: as JSON, or as the lines that {@code format} returns. */
     public final int show(
             LocalClient node, JsonObject request, String field, Function<JsonElement, List<String>> format)
             throws IOException {

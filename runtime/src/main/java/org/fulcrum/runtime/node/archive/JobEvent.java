@@ -1,0 +1,7 @@
+package org.fulcrum.runtime.node.archive;
+
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.move.job.Job;
+
+/** An event about a job of this node. The components have the meanings of those in {@link ClusterEvent}. */
+public record JobEvent(Job job, ClusterEvent.Kind kind, ClusterEvent.Result result, String to, String askedBy, String reason, String detail) {}

@@ -1,0 +1,151 @@
+package org.fulcrum.runtime.node.jobs;
+
+import java.util.concurrent.ConcurrentHashMap;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.slf4j.LoggerFactory;
+import java.util.ArrayList;
+import java.util.Objects;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.fulcrum.runtime.api.OperatorException;
+import java.util.stream.Collectors;
+import java.util.List;
+import java.util.Comparator;
+import org.fulcrum.runtime.api.Verdict;
+import java.util.function.LongSupplier;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.move.job.Job;
+import org.slf4j.Logger;
+import org.fulcrum.runtime.api.MoveResult;
+import java.util.Optional;
+import java.util.Map;
+import java.util.HashMap;
+import org.fulcrum.runtime.log.LogEvent;
+import java.util.Set;
+
+import java.util.concurrent.Executor;
+
+/** Gives all jobs new homes while {@code drain --jobs} is ordered. Thread-safe. */
+final class JobDrain {
+    static final int MAX_IN_FLIGHT = 4;
+
+    /** Before a deadline, simultaneous moves share at most this memory. Otherwise several large jobs could all be too late. */
+    private static final long MAX_SHARED_BYTES = 256L << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(JobDrain.class);
+    private static final long FIRST_RETRY_MILLIS = 1_000;
+    private static final long MAX_RETRY_MILLIS = 30_000;
+
+    private record Flight(long startMillis, long bytes) {}
+
+    private record Failure(String text, long atMillis, long pauseMillis) {}
+
+    private final JobRegistry registry;
+    private final JobMover mover;
+    private final Executor threads;
+    private final LongSupplier clockMillis;
+    private final Map<String, Flight> flights = new ConcurrentHashMap<>();
+    private final Map<String, Failure> failures = new ConcurrentHashMap<>();
+    private final Map<String, JobSize> sizes = new HashMap<>();
+
+    JobDrain(JobMover mover, Executor threads, LongSupplier clockMillis) {
+        this.registry = mover.registry();
+        this.mover = mover;
+        this.threads = threads;
+        this.clockMillis = clockMillis;
+    }
+
+    /** Lets a new order try all jobs again at once. */
+    synchronized void reset() {
+        failures.clear();
+        sizes.clear();
+    }
+
+    /** Starts the moves that are due. */
+    synchronized void startMoves(JobDrainOrder order, String askedBy) {
+        List<Job> jobs = registry.running();
+        Set<String> ids = jobs.stream().map(Job::id).collect(Collectors.toSet());
+        failures.keySet().retainAll(ids);
+        sizes.keySet().retainAll(ids);
+        Set<String> frozen = mover.moves().openMoves().stream().map(move -> move.job().id()).collect(Collectors.toSet());
+        List<Job> due = sorted(jobs.stream().filter(job -> isDue(job) && !frozen.contains(job.id())).toList(), order, sizes);
+        // Jobs whose moves fail slowly must not keep the others from their turn.
+        due.sort(Comparator.comparing(job -> Optional.ofNullable(failures.get(job.id())).filter(last -> last.pauseMillis > FIRST_RETRY_MILLIS).isPresent()));
+        for (Job job : due) {
+            long bytes = Objects.requireNonNull(sizes.get(job.id())).bytes();
+            long sharedBytes = bytes + flights.values().stream().mapToLong(Flight::bytes).sum();
+            if (flights.size() >= MAX_IN_FLIGHT || (order.deadline().isPresent() && !flights.isEmpty() && sharedBytes > MAX_SHARED_BYTES)) {
+                return;
+            }
+            flights.put(job.id(), new Flight(clockMillis.getAsLong(), bytes));
+            threads.execute(() -> move(new JobMover.Order(job, JobMover.BEST, options(order), askedBy, true)));
+        }
+    }
+
+    private boolean isDue(Job job) {
+        if (flights.containsKey(job.id())) {
+            return false;
+        }
+        Failure last = failures.get(job.id());
+        return last == null || clockMillis.getAsLong() - last.atMillis >= last.pauseMillis;
+    }
+
+    /** Returns jobs in the order of their departure. Adds the missing sizes to {@code known}. */
+    private List<Job> sorted(List<Job> jobs, JobDrainOrder order, Map<String, JobSize> known) {
+        List<Job> unknown = jobs.stream().filter(job -> !known.containsKey(job.id())).toList();
+        Map<String, Set<Integer>> members = registry.members(unknown);
+        unknown.forEach(job -> known.put(job.id(), JobSize.of(job, members.getOrDefault(job.id(), Set.of()))));
+        List<Job> sorted = new ArrayList<>(jobs);
+        sorted.sort(Comparator.comparing(job -> Objects.requireNonNull(known.get(job.id())), precedence(order)));
+        return sorted;
+    }
+
+    /** Without a deadline, the largest job is first, because the targets still have the most memory then. */
+    static Comparator<JobSize> precedence(JobDrainOrder order) {
+        return order.deadline().isPresent() ? Comparator.comparingDouble(JobSize::secondsPerByte).reversed() : Comparator.comparingLong(JobSize::bytes).reversed();
+    }
+
+    private static JobMoves.Options options(JobDrainOrder order) {
+        return new JobMoves.Options(order.nohup(), false);
+    }
+
+    private void move(JobMover.Order order) {
+        String id = order.job().id();
+        try {
+            MoveResult result = mover.move(order);
+            if (!result.succeeded()) {
+                storeFailure(id, result.describe(), JobMover.isTemporary(result));
+            }
+        } catch (OperatorException failed) {
+            storeFailure(id, Failures.describe(failed), false);
+        } catch (RuntimeException | Error failed) {
+            LOG.error(LogEvent.INTERNAL_ERROR, "the move of job {} failed, trying again later", id, failed);
+            storeFailure(id, Failures.describe(failed), false);
+        } finally {
+            flights.remove(id);
+        }
+    }
+
+    private void storeFailure(String id, String text, boolean isTemporary) {
+        failures.compute(id, (_, last) -> new Failure(text, clockMillis.getAsLong(), last == null || isTemporary ? FIRST_RETRY_MILLIS : Math.min(2 * last.pauseMillis, MAX_RETRY_MILLIS)));
+    }
+
+    /** Returns why the latest move of a job has failed. */
+    Optional<String> obstacle(String id) {
+        return Optional.ofNullable(failures.get(id)).map(Failure::text);
+    }
+
+    long longestMoveMillis() {
+        return flights.values().stream().mapToLong(flight -> clockMillis.getAsLong() - flight.startMillis).max().orElse(0);
+    }
+
+    List<JobDrainPlan.Step> plan(JobDrainOrder order) {
+        JobTargets choice = mover.targets().preview();
+        List<JobDrainPlan.Step> steps = new ArrayList<>();
+        for (Job job : sorted(registry.running(), order, new HashMap<>())) {
+            JobMover.Preview preview = mover.explainBest(job, options(order), choice);
+            Verdict verdict = preview.verdict();
+            steps.add(new JobDrainPlan.Step(job.id(), job.command(), verdict.possible() ? preview.target() : null, verdict.estimatedBytes(), verdict.reasons()));
+        }
+        return steps;
+    }
+}

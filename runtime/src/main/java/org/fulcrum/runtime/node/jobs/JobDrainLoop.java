@@ -1,0 +1,107 @@
+package org.fulcrum.runtime.node.jobs;
+
+import org.fulcrum.runtime.scheduling.NodeDrain;
+import java.util.concurrent.Semaphore;
+import org.slf4j.LoggerFactory;
+import java.util.ArrayList;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.api.OperatorException;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.move.Engine;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.log.LogEvent;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the {@link JobDrain} while its order stands, and reports the progress. Thread-safe. */
+final class JobDrainLoop implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JobDrainLoop.class);
+    private static final long POLL_NANOS = 500_000_000;
+    private static final int MAX_LINE_CHARS = 400;
+    private static final List<String> UNCHECKED = List.of("the jobs have not been checked yet");
+
+    private final String self;
+    private final NodeDrain nodeDrain;
+    private final JobDrain drain;
+    private final SwitchOffCheck check;
+private final Semaphore wakeUps = new Semaphore(0);
+    private final Thread thread = Thread.ofPlatform().daemon().name("job drain").unstarted(this::run);
+    private volatile List<String> needs = UNCHECKED;
+    private volatile boolean closed;
+
+    JobDrainLoop(String self, NodeDrain nodeDrain, JobMover mover, Engine engine, Supplier<List<ProcessKey>> calledJobs) {
+        this.self = self;
+        this.nodeDrain = nodeDrain;
+        drain = new JobDrain(mover, this::startMove, () -> System.nanoTime() / 1_000_000);
+        check = new SwitchOffCheck(mover.registry(), mover.moves(), drain, engine, calledJobs);
+    }
+
+    void start() {
+        nodeDrain.setJobNeeds(() -> needs);
+        thread.start();
+    }
+
+    private void startMove(Runnable move) {
+        Thread.ofPlatform().daemon().name("job move").start(() -> {
+            move.run();
+            wakeUps.release();
+        });
+    }
+
+    synchronized NodeAvailability order(JobDrainOrder order, String reason, Caller caller) throws OperatorException {
+        needs = UNCHECKED;
+        NodeAvailability availability = nodeDrain.changeAvailability(NodeAvailability.Order.DRAIN, reason, caller.toString(), Optional.of(order));
+        drain.reset();
+        wakeUps.release();
+        return availability;
+    }
+
+    private void run() {
+        while (!closed) {
+            try {
+                step();
+            } catch (RuntimeException | Error failed) {
+                LOG.error(LogEvent.INTERNAL_ERROR, "checking the drain of the jobs failed, trying again", failed);
+            }
+            try {
+ if (wakeUps.tryAcquire(nodeDrain.jobOrder().isPresent() ? POLL_NANOS : Long.MAX_VALUE, TimeUnit.NANOSECONDS)) { wakeUps.drainPermits(); }
+ } catch (InterruptedException stopped) { return; }
+        }
+    }
+
+    private synchronized void step() {
+        nodeDrain.jobOrder().ifPresent(order -> {
+            drain.startMoves(order, nodeDrain.availability().orderedBy());
+            needs = check.needs().stream().map(line -> PlainText.shortened(line, MAX_LINE_CHARS)).toList();
+        });
+    }
+
+    /** Returns the progress. Checks the node again unless a job is moving, so an empty list is never outdated. */
+    JobDrainState state() {
+        List<String> latest = needs;
+        long moveMillis = drain.longestMoveMillis();
+        List<String> all = new ArrayList<>(check.guests(nodeDrain.availability().stuck()));
+        all.addAll(moveMillis > 0 && !latest.isEmpty() && !latest.equals(UNCHECKED) ? latest : check.needs());
+        return new JobDrainState(self, nodeDrain.jobOrder().isPresent(), moveMillis, all);
+    }
+
+    JobDrainPlan plan(JobDrainOrder order) {
+        return new JobDrainPlan(self, drain.plan(order), check.lastingNeeds());
+    }
+
+    List<String> unmanaged(IntFunction<String> userNames) {
+        return check.unmanaged(userNames);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        wakeUps.release();
+    }
+}

@@ -1,0 +1,16 @@
+package org.fulcrum.runtime.node.jobs;
+
+import org.fulcrum.runtime.api.Reason;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The preview of {@code drain --jobs}. The names of the components are keys of its JSON.
+ *
+ * @param jobs in the order of their departure
+ * @param needs other users of the node, which the drain does not move
+ */
+public record JobDrainPlan(String node, List<Step> jobs, List<String> needs) {
+    /** One job. {@code to} is null if the job would stay. */
+    public record Step(String id, String command, @Nullable String to, long bytes, List<Reason> reasons) {}
+}

@@ -1,0 +1,12 @@
+package org.fulcrum.runtime.node.jobs;
+
+import java.util.List;
+
+/**
+ * The progress of {@code drain --jobs}. The names of the components are keys of its JSON.
+ *
+ * @param ordered false if another order has replaced the drain
+ * @param longestMoveMillis age of the oldest job move in progress, or 0
+ * @param needs everything that would notice a switch-off, one line each
+ */
+public record JobDrainState(String node, boolean ordered, long longestMoveMillis, List<String> needs) {}

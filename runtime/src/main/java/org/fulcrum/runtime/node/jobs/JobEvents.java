@@ -1,0 +1,89 @@
+package org.fulcrum.runtime.node.jobs;
+
+import org.slf4j.LoggerFactory;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.api.MoveResult;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.security.Caller;
+import java.util.List;
+import java.util.Map;
+import org.fulcrum.runtime.api.ClusterEvent;
+import java.util.HashMap;
+import org.fulcrum.runtime.log.LogEvent;
+import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.node.archive.JobEvent;
+import org.slf4j.Logger;
+import org.fulcrum.runtime.move.job.Job;
+
+/** Writes moves and losses of jobs to the log and to the archive, and counts them. Thread-safe. */
+public final class JobEvents {
+    /** The ends of an order to move a job, as metrics name them. */
+    public static final List<String> OUTCOMES = List.of("moved", "refused", "rolled_back", "in_doubt", "lost", "ended");
+
+    private static final Logger LOG = LoggerFactory.getLogger(JobEvents.class);
+
+    /** A drain tries a job again and again. The same failure is recorded only once in this time. */
+    private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final Consumer<JobEvent> archive;
+    private final Map<String, Long> movesByOutcome = new HashMap<>();
+    private final Map<String, Long> failedAtNanos = new HashMap<>();
+    private long losses;
+
+    JobEvents(Consumer<JobEvent> archive) {
+        this.archive = archive;
+    }
+
+    static String outcome(MoveResult result) {
+        return switch (result) {
+            case MoveResult.Moved _ -> "moved";
+            case MoveResult.Refused _ -> "refused";
+            case MoveResult.RolledBack _ -> "rolled_back";
+            case MoveResult.Lost _ -> "lost";
+            case MoveResult.Ended _ -> "ended";
+        };
+    }
+
+    synchronized void moveEnded(JobMover.EndedOrder end) {
+        movesByOutcome.merge(end.outcome(), 1L, Long::sum);
+        JobMover.Order order = end.order();
+        ClusterEvent.Result result = switch (end.outcome()) {
+            case "moved" -> ClusterEvent.Result.DONE;
+            case "refused" -> ClusterEvent.Result.REFUSED;
+            case "lost" -> ClusterEvent.Result.LOST;
+            default -> ClusterEvent.Result.FAILED;
+        };
+        long now = System.nanoTime();
+        failedAtNanos.values().removeIf(at -> now - at > REPEAT_NANOS);
+        if (result == ClusterEvent.Result.DONE) {
+            LOG.info(LogEvent.JOB_MOVED, "job {} {}", order.job().id(), end.text());
+        } else if (order.isDrain() && failedAtNanos.putIfAbsent(order.job().id() + " " + end.outcome(), now) != null) {
+            return;
+        } else {
+            LOG.warn(LogEvent.JOB_MOVE_FAILED, "move of job {} to {}: {}", order.job().id(), end.target(), end.text());
+        }
+        archive.accept(new JobEvent(order.job(), ClusterEvent.Kind.MOVE, result, end.target(), order.askedBy(), order.isDrain() ? "its node is drained" : "", end.text()));
+    }
+
+    synchronized void lost(Job job) {
+        losses++;
+        LOG.error(LogEvent.JOB_LOST, "job {} of {} has died with its machine or its keeper", job.id(), job.user());
+        archive.accept(new JobEvent(job, ClusterEvent.Kind.LOSS, ClusterEvent.Result.LOST, "", "", "", "died with its machine or its keeper"));
+    }
+
+    void resolved(JobMoves.OpenMove move, boolean resumes, Caller caller) {
+        String text = "was in doubt; the frozen copy is " + (resumes ? "resumed" : "discarded");
+        LOG.warn(LogEvent.JOB_RESOLVED, "job {} {} by {}", move.job().id(), text, caller);
+        archive.accept(new JobEvent(move.job(), ClusterEvent.Kind.MOVE, ClusterEvent.Result.DONE, "", caller.toString(), "", text));
+    }
+
+    /** Returns the number of orders with this outcome since the start of the runtime. */
+    public synchronized long moves(String outcome) {
+        return movesByOutcome.getOrDefault(outcome, 0L);
+    }
+
+    /** Returns the number of jobs that this runtime has found lost. */
+    public synchronized long losses() {
+        return losses;
+    }
+}

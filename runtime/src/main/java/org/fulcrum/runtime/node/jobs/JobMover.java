@@ -1,0 +1,118 @@
+package org.fulcrum.runtime.node.jobs;
+
+import org.fulcrum.runtime.move.job.JobMoves;
+import java.util.ArrayList;
+import java.util.HashSet;
+import org.fulcrum.runtime.move.rules.Finding;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.api.OperatorException;
+import java.util.List;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.move.job.Job;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.Reason;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Moves jobs of this node to a named node or to the best node. Thread-safe.
+ *
+ * @param listener receives the end of each order
+ */
+record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consumer<EndedOrder> listener) {
+    static final String BEST = "best";
+
+    private static final int MAX_TARGETS = 8;
+    private static final Reason NO_NODE = Reason.blocker("no-node", "no other node of this site accepts jobs now; see `fulcrum nodes`");
+    private static final Set<String> TARGET_CODES = Set.of("job-refused", "job-target", "job-local-file", "unreachable");
+
+    /** An order to move a job. {@code to} is a node or {@link #BEST}. */
+    record Order(Job job, String to, JobMoves.Options options, String askedBy, boolean isDrain) {}
+
+    /** The end of an order. {@code outcome} is one of {@link JobEvents#OUTCOMES}. */
+    record EndedOrder(Order order, String target, String outcome, String text) {}
+
+    /** The verdict for a target; the target is empty if there is none. */
+    record Preview(String target, Verdict verdict) {}
+
+    /** Returns the first of the best nodes that would accept a job, or else the last refusal. */
+    Preview explainBest(Job job, JobMoves.Options options, JobTargets choice) {
+        JobSize size = JobSize.of(job, registry.members(job));
+        Preview preview = new Preview("", Verdict.of(List.of(NO_NODE), size.bytes(), 0));
+        Set<String> tried = new HashSet<>();
+        do {
+            Optional<String> target = choice.choose(job.id(), size, tried);
+            if (target.isEmpty()) {
+                break;
+            }
+            tried.add(target.get());
+            preview = new Preview(target.get(), moves.explain(job, target, options));
+            if (preview.verdict.possible()) {
+                break;
+            }
+            choice.cancel(job.id());
+        } while (tried.size() < MAX_TARGETS && dependOnTarget(preview.verdict.reasons()));
+        return preview;
+    }
+
+    MoveResult move(Order order) throws OperatorException {
+        if (!registry.claim(order.job)) {
+            return new MoveResult.Refused(List.of(Reason.blocker("job-busy", "job " + order.job.id() + " is already moving; try again later")));
+        }
+        List<String> tried = new ArrayList<>();
+        try {
+            MoveResult result = order.to.equals(BEST) ? moveToBest(order, tried) : moves.move(order.job, order.to, order.options);
+            listener.accept(new EndedOrder(order, tried.isEmpty() ? order.to : tried.getLast(), JobEvents.outcome(result), result.describe()));
+            return result;
+        } catch (OperatorException failed) {
+            listener.accept(new EndedOrder(order, tried.isEmpty() ? order.to : tried.getLast(), failed.code().equals("in-doubt") ? "in_doubt" : "refused", Failures.describe(failed)));
+            throw failed;
+        } finally {
+            registry.release(order.job);
+        }
+    }
+
+    private MoveResult moveToBest(Order order, List<String> tried) throws OperatorException {
+        JobSize size = JobSize.of(order.job, registry.members(order.job));
+        MoveResult result = new MoveResult.Refused(List.of(NO_NODE));
+        do {
+            Optional<String> target = targets.choose(order.job.id(), size, Set.copyOf(tried));
+            if (target.isEmpty()) {
+                break;
+            }
+            tried.add(target.get());
+            result = moves.move(order.job, target.get(), order.options);
+            if (!result.succeeded()) {
+                targets.cancel(order.job.id());
+            }
+        } while (tried.size() < MAX_TARGETS && deservesNextTarget(result, tried.size()));
+        return result;
+    }
+
+    /** A rollback for an unknown cause gets only one more target, because each attempt freezes the job. */
+    private static boolean deservesNextTarget(MoveResult result, int attempts) {
+        return switch (result) {
+            case MoveResult.Refused refused -> dependOnTarget(refused.reasons());
+            case MoveResult.RolledBack back -> attempts == 1 || dependOnTarget(List.of(back.reason()));
+            default -> false;
+        };
+    }
+
+    private static boolean dependOnTarget(List<Reason> reasons) {
+        return reasons.stream().filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                .allMatch(reason -> TARGET_CODES.contains(reason.code()) || Stream.of(Finding.values()).anyMatch(finding -> finding.code().equals(reason.code()) && !Reservation.dependsOnlyOnProcess(reason)));
+    }
+
+    /** Returns whether the cause of a failure usually ends within moments. */
+    static boolean isTemporary(MoveResult result) {
+        List<Reason> reasons = switch (result) {
+            case MoveResult.Refused refused -> refused.reasons();
+            case MoveResult.RolledBack back -> List.of(back.reason());
+            default -> List.of();
+        };
+        return reasons.stream().filter(reason -> reason.severity() == Reason.Severity.BLOCKER).allMatch(reason -> Set.of("job-busy", "not-now", NO_NODE.code()).contains(reason.code()));
+    }
+}

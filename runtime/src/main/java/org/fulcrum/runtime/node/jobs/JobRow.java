@@ -1,0 +1,32 @@
+package org.fulcrum.runtime.node.jobs;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job as one node reports it. The names of the components are the keys of {@code fulcrum jobs --json}, which docs/jobs.md explains.
+ *
+ * @param home the home node; for a job in doubt, the node with the frozen copy
+ * @param pid the first process on the home node, or 0
+ * @param status exit status as a shell reports it, if the job has ended and its status is known
+ * @param detail explains the state; may be empty
+ */
+public record JobRow(String id, String name, String state, String home, String user, int uid, String command, long epoch, int pid, List<Member> processes, String started, @Nullable String ended, @Nullable Integer status, String detail, List<String> scratchDirectories) {
+    public static final String RUNNING = "running";
+    public static final String MOVING = "moving";
+    public static final String IN_DOUBT = "in-doubt";
+    public static final String ENDED = "ended";
+    
+
+    /** Only a former home has answered. */
+    public static final String UNREACHABLE = "unreachable";
+
+    /**
+     * A process of a job, with the pids that its home node sees.
+     *
+     * @param node the node on which the process runs
+     */
+    public record Member(int pid, int parent, String node, String command) {}
+
+    
+}

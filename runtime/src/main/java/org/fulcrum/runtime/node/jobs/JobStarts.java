@@ -1,0 +1,80 @@
+package org.fulcrum.runtime.node.jobs;
+
+import org.slf4j.LoggerFactory;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import java.io.IOException;
+import org.fulcrum.runtime.api.OperatorException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.fulcrum.runtime.move.job.Job;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+import org.fulcrum.runtime.linux.proc.CommandLine;
+
+/** Gives jobs to the processes that become managed. Thread-safe. */
+public final class JobStarts {
+    private static final Logger LOG = LoggerFactory.getLogger(JobStarts.class);
+    private static final int MAX_NAME_CHARS = 64;
+    private static final int MAX_COMMAND_CHARS = 256;
+
+    /** The programs of Open MPI that start ranks. */
+    private static final Pattern MPI_STARTER = Pattern.compile(".*/(orterun|orted|mpirun|prte|prted)");
+
+    private final JobRegistry registry;
+    private final IntFunction<String> userNames;
+
+    JobStarts(JobRegistry registry, IntFunction<String> userNames) {
+        this.registry = registry;
+        this.userNames = userNames;
+    }
+
+    /** Finds or creates the job of a {@code fulcrum-run}, and returns the variable for its environment. The job of an MPI rank begins at its {@code mpirun}. Empty if the process cannot become a job. */
+    public Optional<String> launched(int pid, String name) {
+        Optional<Integer> starter = ProcFs.parent(pid).filter(parent -> MPI_STARTER.matcher(ProcFs.executable(parent).orElse("")).matches() && ProcFs.realId(parent, "Uid").equals(ProcFs.realId(pid, "Uid")));
+        try {
+            String command = starter.isPresent() ? CommandLine.of(starter.get()) : program(new String(ProcFs.bytes(pid, "cmdline"), StandardCharsets.UTF_8));
+            Job job = registry.findOrCreate(starter.orElse(pid), shortened(name, MAX_NAME_CHARS), shortened(command, MAX_COMMAND_CHARS), userNames);
+            return Optional.of(JobMembers.VARIABLE + "=" + job.id());
+        } catch (OperatorException | IOException failed) {
+            LOG.debug("process {} runs without a job: {}", pid, failed.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the program and its arguments in the command line of a {@code fulcrum-run}. */
+    static String program(String commandLine) {
+        List<String> words = List.of(commandLine.split("\0", -1));
+        int next = 1;
+        while (next < words.size() && words.get(next).startsWith("-")) {
+            String option = words.get(next);
+            next += option.equals("--home") || option.equals("--name") ? 2 : 1;
+            if (option.equals("--")) {
+                break;
+            }
+        }
+        return words.stream().skip(next).collect(Collectors.joining(" ")).strip();
+    }
+
+    /** Also replaces control codes, and halves of surrogate pairs, which no file can store. */
+    private static String shortened(String text, int maxChars) {
+        StringBuilder clean = new StringBuilder();
+        text.codePoints().limit(maxChars).forEach(c -> clean.appendCodePoint(Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE ? ' ' : c));
+        return clean.toString();
+    }
+
+    /** Finds or creates the job of an adopted process, and returns its id. */
+    public String adopted(int pid) throws OperatorException {
+        Job job = registry.findOrCreate(pid, "", shortened(CommandLine.of(pid), MAX_COMMAND_CHARS), userNames);
+        registry.members(job); // these members lack the variable, so they must be known before they become orphans
+        return job.id();
+    }
+
+    /** Returns whether a process belongs to a moved job, and has the given pid within that job. */
+    public boolean hasInnerPid(int pid, int innerPid) {
+        return ProcFs.status(pid, "NSpid").orElse("").endsWith("\t" + innerPid) && registry.jobOf(pid).filter(job -> job.keeperPid() != 0).isPresent();
+    }
+}

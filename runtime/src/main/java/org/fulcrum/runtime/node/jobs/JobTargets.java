@@ -1,0 +1,60 @@
+package org.fulcrum.runtime.node.jobs;
+import java.util.function.ToLongFunction;
+
+import org.fulcrum.runtime.platform.NodeReading;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.List;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.Comparator;
+
+/** Chooses new homes. A job counts as load of its target until the reports of the target can include the job. Thread-safe. */
+final class JobTargets {
+    private static final long COUNTED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Another node of the site that accepts processes. A silent node may be off. */
+    record Candidate(String name, NodeReading reading, boolean isSilent) {}
+
+    private record Assignment(String node, JobSize size, long atNanos) {}
+
+    private final Supplier<List<Candidate>> candidates;
+    private final Map<String, Assignment> assignments = new HashMap<>();
+
+    JobTargets(Supplier<List<Candidate>> candidates) {
+        this.candidates = candidates;
+    }
+
+    /** Returns a separate instance for a preview, whose choices do not count here. */
+    JobTargets preview() {
+        return new JobTargets(candidates);
+    }
+
+    /** Chooses the node with the lowest load per speed. Silent nodes and nodes with too little memory come last. */
+    synchronized Optional<String> choose(String jobId, JobSize size, Set<String> excluded) {
+        long now = System.nanoTime();
+        assignments.values().removeIf(assignment -> now - assignment.atNanos > COUNTED_NANOS);
+        Optional<String> best = candidates.get().stream().filter(node -> !excluded.contains(node.name))
+                .min(Comparator.comparing(Candidate::isSilent)
+                        .thenComparing(node -> node.reading.memoryAvailableBytes() < size.bytes() + assigned(node, JobSize::bytes))
+                        .thenComparingDouble(node -> (node.reading.demand() + size.demand() + assigned(node, JobSize::demand)) / capacity(node.reading))
+                        .thenComparing(Candidate::name))
+                .map(Candidate::name);
+        best.ifPresent(node -> assignments.put(jobId, new Assignment(node, size, now)));
+        return best;
+    }
+
+    synchronized void cancel(String jobId) {
+        assignments.remove(jobId);
+    }
+
+    private long assigned(Candidate node, ToLongFunction<JobSize> part) {
+        return assignments.values().stream().filter(assignment -> assignment.node.equals(node.name)).map(Assignment::size).mapToLong(part).sum();
+    }
+
+    private static double capacity(NodeReading reading) {
+        return reading.cpuCount() * (reading.speed() > 0 ? reading.speed() : 1);
+    }
+}

@@ -1,0 +1,77 @@
+package org.fulcrum.runtime.node.jobs;
+
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.cluster.request.NodeRequests;
+import java.util.concurrent.CompletableFuture;
+import java.util.ArrayList;
+import org.fulcrum.runtime.node.membership.Membership;
+import java.util.HashSet;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import java.util.List;
+import org.fulcrum.runtime.security.Caller;
+import java.util.Map;
+import org.fulcrum.runtime.core.gossip.MemberTable;
+import java.util.HashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.Set;
+
+/** Asks the nodes of the local site about jobs. Thread-safe. */
+public record SiteJobs(Membership membership) {
+    /** A node whose news are older than this time may be off. */
+    static final long SILENT_MILLIS = 3_000;
+
+    /** Timeout for the answer of such a node. */
+    private static final long SILENT_TIMEOUT_NANOS = 1_000_000_000;
+    private static final int MAX_ASKED_AT_ONCE = 64;
+
+    /** Returns the nodes of the site that know jobs, including this node. */
+    List<MemberTable.Row<NodeReport>> nodes() {
+        return membership.clusterState().rows().stream().filter(row -> !row.report().observer() && row.report().site().equals(membership.partnerSites().site()) && requests().knowsJobs(row.name())).toList();
+    }
+
+    private NodeRequests requests() {
+        return membership.controlPlane().requests();
+    }
+
+    /** Asks all nodes for a job, or for all jobs if the id is empty. */
+    public JobSurvey survey(String id, Caller caller) {
+        List<String> names = nodes().stream().map(MemberTable.Row::name).toList();
+        JobSurvey survey = survey(names, id, caller);
+        // The new home of a job may have answered just before a move, and the old home just after the move.
+        return survey.jobs().size() == survey.latest().size() ? survey : survey(names, id, caller);
+    }
+
+    /** Asks for one job. If the job runs at its likely home, no other node is asked. */
+    public JobSurvey find(String id, String likelyHome, Caller caller) {
+        JobSurvey first = survey(List.of(likelyHome), id, caller);
+        return hasRunningJob(first.rows()) ? first : survey(id, caller);
+    }
+
+    private JobSurvey survey(List<String> names, String id, Caller caller) {
+        List<JobRow> rows = new ArrayList<>();
+        Set<String> answered = new HashSet<>();
+        for (int from = 0; from < names.size(); from += MAX_ASKED_AT_ONCE) {
+            Map<String, CompletableFuture<String>> pending = new HashMap<>();
+            names.stream().skip(from).limit(MAX_ASKED_AT_ONCE).forEach(node -> pending.put(node, requests().askAboutJobs(node, JobRequest.of(JobRequest.Kind.LIST, id, 0), caller)));
+            long startNanos = System.nanoTime();
+            while (!pending.isEmpty() && (id.isEmpty() || !hasRunningJob(rows)) && (System.nanoTime() - startNanos < SILENT_TIMEOUT_NANOS || hasRecentNews(pending.keySet()))) {
+                CompletableFuture.anyOf(pending.values().toArray(CompletableFuture<?>[]::new)).handle((_, _) -> true).completeOnTimeout(false, 200, TimeUnit.MILLISECONDS).join();
+                Map.copyOf(pending).forEach((node, answer) -> {
+                    if (answer.isDone() && pending.remove(node, answer) && !answer.isCompletedExceptionally()) {
+                        answered.add(node);
+                        rows.addAll(List.of(JobJson.GSON.fromJson(answer.join(), JobRow[].class)));
+                    }
+                });
+            }
+        }
+        return new JobSurvey(rows, answered, names.stream().filter(node -> !answered.contains(node)).toList());
+    }
+
+    private static boolean hasRunningJob(List<JobRow> rows) {
+        return rows.stream().anyMatch(row -> row.state().equals(JobRow.RUNNING));
+    }
+
+    private boolean hasRecentNews(Set<String> names) {
+        return names.contains(membership.name()) || nodes().stream().anyMatch(row -> names.contains(row.name()) && row.ageMillis() < SILENT_MILLIS);
+    }
+}

@@ -1,0 +1,12 @@
+package org.fulcrum.runtime.scheduling;
+
+import java.util.Optional;
+import java.time.Instant;
+
+/**
+ * The options of a drain that gives all jobs new homes.
+ *
+ * @param nohup frees the jobs from their terminals and pipes on this node
+ * @param deadline time at which the machine will be switched off
+ */
+public record JobDrainOrder(boolean nohup, Optional<Instant> deadline) {}
