@@ -99,6 +99,7 @@ run_tests() { # ARGUMENTS…
   local status=0 scope=FIRST_TIER tests='the first tier of tests' started
   read_test_options "$@"
   need_root test
+  [ "$all_tests" != yes ] || package_lists+=("$repository/packaging/test/apt-packages.txt")
   set_up
   started=$SECONDS
   case $selection in

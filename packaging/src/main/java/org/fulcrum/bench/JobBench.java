@@ -1,5 +1,17 @@
 package org.fulcrum.bench;
 
+import java.nio.file.Files;
+import org.fulcrum.lab.Lab;
+import java.nio.file.Path;
+import com.google.gson.JsonPrimitive;
+import java.util.List;
+import org.fulcrum.bench.Measurement.Goal;
+import com.google.gson.JsonElement;
+import java.util.Map;
+import java.util.ArrayList;
+import java.io.IOException;
+import java.time.Duration;
+
 /** Measures whole jobs that get new homes. */
 final class JobBench {
     private static final int SAMPLES = 9;
@@ -102,3 +114,4 @@ final class JobBench {
         return Measurement.withoutBaseline("drain of 64 jobs with 4 small processes each", "s", new Samples(seconds), Goal.atMost(90));
     }
 }
+

@@ -168,7 +168,7 @@ class JobMoveTest {
             flock lock $JOB                            # true                          # has a lock that a process outside
             exec 7>shared; $JOB                        # true                          # descriptor 7
             $JOB                                       # exec 7>/dev/udp/127.0.0.1/9   # neither a Unix socket
-            $JOB                                       # exec 7>secret; chmod 0 secret # Permission denied
+            $JOB                                       # exec 7>secret; chmod 0 secret # permission denied
             """)
     void jobThatCannotMoveContinuesAtHome(String call, String preparation, String cause) throws IOException {
         try (ScriptJob job =

@@ -30,7 +30,12 @@ public final class JobFindings {
         processesByCause.computeIfAbsent(cause, _ -> new LinkedHashSet<>()).add(pid);
     }
 
-    /** Returns the findings. */
+    /** Removes the blockers that an earlier examination has not found. */
+public void retainBlockersOf(JobFindings earlier) {
+processesByCause.keySet().removeIf(cause -> cause.severity() == Reason.Severity.BLOCKER && !earlier.processesByCause.containsKey(cause));
+}
+
+/** Returns the findings. */
     public List<Reason> reasons() {
         List<Reason> reasons = new ArrayList<>();
         processesByCause.forEach((cause, pids) -> {

@@ -26,7 +26,9 @@ final class Outsiders {
         int runtime = (int) ProcessHandle.current().pid();
         pids.addAll(ProcFs.numbersIn(Path.of("/proc")));
         Set<Integer> helpers = Set.copyOf(ProcFs.children(runtime));
-        pids.removeIf(pid -> pid == runtime || members.contains(pid) || helpers.contains(pid));
+        Map<Integer, Boolean> inJob = new HashMap<>(Map.of(0, false, 1, false));
+members.forEach(pid -> inJob.put(pid, true));
+pids.removeIf(pid -> pid == runtime || helpers.contains(pid) || descendsFromMember(pid, inJob));
         pids.stream()
                 .flatMap(pid -> Holder.allOf(pid).stream())
                 .forEach(holder -> holdersByLink
@@ -34,7 +36,17 @@ final class Outsiders {
                         .add(holder));
     }
 
-    /** Returns the descriptors of outsiders for the same file, pipe or socket as a descriptor of the runtime. */
+    /** A running job has new processes by now. */
+private static boolean descendsFromMember(int pid, Map<Integer, Boolean> known) {
+Boolean result = known.putIfAbsent(pid, false);
+if (result == null) {
+result = descendsFromMember(ProcFs.parent(pid).orElse(0), known);
+known.put(pid, result);
+}
+return result;
+}
+
+/** Returns the descriptors of outsiders for the same file, pipe or socket as a descriptor of the runtime. */
     List<Holder> holding(int fd) {
         String key = FileStatus.of(fd).key();
         return named(new Holder((int) ProcessHandle.current().pid(), fd).link()).stream()

@@ -87,7 +87,7 @@ public final class ScratchListing {
             if (isOwn || isUsed || usedParents.contains(path) || agent.call(Nr.ACCESS, place, W_OK) == 0) {
                 addEntries(path, place, status.device(), takesAll || isUsed, depth + 1);
             }
-            if (isTaken || entries.size() > before) {
+            if (isOwn || isUsed || entries.size() > before) {
                 pathsByKey.put(status.key(), path);
                 entries.add(before, new ScratchEntry(path, status.mode(), 0, status.modifiedNanos(), ""));
             }

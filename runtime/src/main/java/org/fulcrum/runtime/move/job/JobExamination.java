@@ -34,7 +34,7 @@ final class JobExamination implements AutoCloseable {
     /** Files have coarse times, and a caller creates the job's output and script just before the job. */
     private static final long START_TOLERANCE_MILLIS = 2_000;
 
-    /** A running job changes while it is examined. A blocker counts only if this many examinations find one. */
+    /** A running job changes while it is examined. A blocker counts only if this many examinations find it. */
     private static final int ATTEMPTS = 3;
 
     private static final int MAX_NAMED_FILES = 5;
@@ -120,9 +120,12 @@ final class JobExamination implements AutoCloseable {
         List<Reason> answer = offer(members, bytes);
         reasons.addAll(answer);
         boolean isAccepted = Verdict.of(answer, 0, 0).possible();
-        for (int attempt = 1; isAccepted && attempt <= ATTEMPTS; attempt++) {
+        Optional<JobFindings> earlier = Optional.empty();
+for (int attempt = 1; isAccepted && attempt <= ATTEMPTS; attempt++) {
             try (Result result = examine(context.home().members(job), waitsForHashes && attempt == 1)) {
-                List<Reason> lasting = result.reasons().stream()
+                earlier.ifPresent(result.inventory().findings()::retainBlockersOf);
+earlier = Optional.of(result.inventory().findings());
+List<Reason> lasting = result.reasons().stream()
                         .filter(reason -> !isBusy(reason))
                         .toList();
                 if (attempt == ATTEMPTS || Verdict.of(lasting, 0, 0).possible()) {

@@ -24,7 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MoveRecordsTest {
     /** A file of version 1. Never change these bytes. */
-    private static final String VERSION_1 = "GOLDEN";
+    private static final String VERSION_1 = """
+            AQcBAAABAAAAbQsAAABIQU5ERURfT1ZFUgIAAABuMkEAAAADAAAAai1hAwAAAHNpbQQAAABzaCB4BQAAAAMAAABhbm4GAAAAAAAA
+            AAEAAAAAAAAABwAAAAgAAAAAAAAACQAAABAAAAAFAAAABAAAAAEAAAADAAAADAAAAAYAAABOT1JNQUwBAIAAAAAMAAAABwAAAAgA
+            AAAAAAAAAQAAADYAAAAMAAAABwAAAAgAAAAAAAAAAQAAAB4AAAAFAAAAUE9TSVgDAAAAAQoAAAAAAAAABQAAAAAAAAACAAAAAAAA
+            AAEAAAAiAAAABgAAAC90bXAvYQCAAAABAAAAAAAAAAIAAAAAAAAAAAAAAA==
+            """;
 
     static MoveRecord record(String moveId, JobHandover state, long epoch) {
         ProcessId process = new ProcessId(7, 8);
