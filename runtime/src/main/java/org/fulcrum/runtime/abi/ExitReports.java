@@ -1,6 +1,9 @@
 package org.fulcrum.runtime.abi;
 
-/** Numbers with which the kernel reports the end of a process to others than its parent (linux/pidfd.h, linux/cn_proc.h). */
+/**
+ * Numbers with which the kernel reports the end of a process to others than its parent (linux/pidfd.h,
+ * linux/cn_proc.h).
+ */
 public final class ExitReports {
     public static final long PIDFD_GET_INFO = 0xC040FF0BL;
     public static final long PIDFD_INFO_EXIT = 8;
@@ -18,6 +21,7 @@ public final class ExitReports {
 
     /** Offsets in a message of the connector, which begins with nlmsghdr and cn_msg. */
     public static final int EVENT_KIND = 36;
+
     public static final int EVENT_THREAD = 52;
     public static final int EVENT_PROCESS = 56;
     public static final int EVENT_EXIT_CODE = 60;

@@ -81,9 +81,14 @@ public final class JobConnections {
     }
 
     /** Returns the jobs on other nodes whose caller is on this node. */
-public List<ProcessKey> calledJobs() { return readAndClean().stream().filter(holder -> holder.jobPid != CHILD && ProcFs.isAlive(holder.pid, holder.startTicks)).map(holder -> new ProcessKey(holder.peer, holder.jobPid)).toList(); }
+    public List<ProcessKey> calledJobs() {
+        return readAndClean().stream()
+                .filter(holder -> holder.jobPid != CHILD && ProcFs.isAlive(holder.pid, holder.startTicks))
+                .map(holder -> new ProcessKey(holder.peer, holder.jobPid))
+                .toList();
+    }
 
-/** Returns the jobs that have their caller or their home on another node. */
+    /** Returns the jobs that have their caller or their home on another node. */
     public List<ProcessKey> jobsWith(String node) {
         return holders(node)
                 .flatMap(holder -> holder.jobPid == CHILD

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.node;
 
-import org.fulcrum.runtime.move.job.JobMoves;
-
 import java.io.IOException;
 import java.util.function.BiFunction;
 import org.fulcrum.runtime.abi.CpuFeatures;
@@ -9,6 +7,7 @@ import org.fulcrum.runtime.job.JobConnections;
 import org.fulcrum.runtime.job.JobOwner;
 import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.security.Credentials;
@@ -28,14 +27,15 @@ public interface EngineOpener {
      * @param cpu processor features of the node that programs may use
      * @param jobTickets opens the stream port for one job of an owner, whose caller is on the given node
      * @param jobConnections the connections of jobs with other nodes
- * @param jobMoves moves whole jobs
+     * @param jobMoves moves whole jobs
      */
     record RunningEngine(
             Engine engine,
             StreamServer streamPort,
             CpuFeatures cpu,
             BiFunction<JobOwner, Identity, JobTicket> jobTickets,
-            JobConnections jobConnections, JobMoves jobMoves) {}
+            JobConnections jobConnections,
+            JobMoves jobMoves) {}
 
     /**
      * Starts the engine.

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.node;
 
-import org.fulcrum.runtime.node.jobs.NodeJobs;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -26,6 +24,7 @@ import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.archive.PolledLosses;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.node.jobs.NodeJobs;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.FramedRequests;
 import org.fulcrum.runtime.node.membership.Membership;
@@ -174,7 +173,8 @@ public final class Node implements AutoCloseable {
                     membership.clusterState(),
                     this::snapshotForMetrics,
                     credentials,
-                    working.map(w -> w.shared().engine()), working.map(w -> w.shared().jobs()))::close;
+                    working.map(w -> w.shared().engine()),
+                    working.map(w -> w.shared().jobs()))::close;
         } catch (IOException failed) {
             LOG.error(
                     LogEvent.METRICS_FAILED,
@@ -245,13 +245,29 @@ public final class Node implements AutoCloseable {
                     membership::refreshOwnReport);
             NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation, config.timeouts());
             engine.onEndedMove(archive::moveEnded);
-            InetSocketAddress streamPort = new InetSocketAddress(config.bindAddress(), opened.streamPort().port());
-NodeJobs jobs = new NodeJobs(new NodeJobs.Parts(membership, engine, opened.jobMoves(), nodeDrain, access.people(), jobRules, opened.jobConnections(), archive, streamPort), config.stateDirectory());
-RequestServer requestServer = requests.answerWith(
+            InetSocketAddress streamPort = new InetSocketAddress(
+                    config.bindAddress(), opened.streamPort().port());
+            NodeJobs jobs = new NodeJobs(
+                    new NodeJobs.Parts(
+                            membership,
+                            engine,
+                            opened.jobMoves(),
+                            nodeDrain,
+                            access.people(),
+                            jobRules,
+                            opened.jobConnections(),
+                            archive,
+                            streamPort),
+                    config.stateDirectory());
+            RequestServer requestServer = requests.answerWith(
                     homeRequests, new PolicyCommands(membership), archive.server(), jobs, config.clusterPort());
             engine.setGuestCheck(steering::refusal);
             engine.onChange(changed -> membership.reportUrgently());
-            engine.onNewDescendant(child -> { if (!jobs.areLeaving()) { placement.descendantManaged(child); } });
+            engine.onNewDescendant(child -> {
+                if (!jobs.areLeaving()) {
+                    placement.descendantManaged(child);
+                }
+            });
             String address = config.bindAddress() + ":" + opened.streamPort().port();
             HeapTrimmer heapTrimmer = HeapTrimmer.ofThisJvm();
             membership.startHeartbeat(
@@ -276,7 +292,8 @@ RequestServer requestServer = requests.answerWith(
                         heapTrimmer.trimIfGrown();
                     });
             archive.start();
-            jobs.start(); nodeDrain.start();
+            jobs.start();
+            nodeDrain.start();
             placement.start();
             FramedRequests.serve(opened.streamPort(), requestServer::serve);
             ClusterOperator.NodeParts shared = new ClusterOperator.NodeParts(
@@ -365,13 +382,15 @@ RequestServer requestServer = requests.answerWith(
     private void closeAll() {
         NodeConfig.StopRules rules = liveConfig.current().stopRules();
         working.ifPresent(w -> w.speedMonitor().close());
-        working.ifPresent(w -> w.shared().placement().close()); working.ifPresent(w -> w.shared().jobs().pauseDrain());
+        working.ifPresent(w -> w.shared().placement().close());
+        working.ifPresent(w -> w.shared().jobs().pauseDrain());
         working.filter(w -> rules.guestsMoveToOtherNodes()).ifPresent(w -> moveGuestsAway(w.nodeDrain()));
         working.ifPresent(w -> w.nodeDrain().close());
         server.close();
         working.ifPresent(w -> w.shared().engine().stop(ownStayForRestart.orElse(rules.ownStayAway())));
         working.ifPresent(w -> w.requestServer().close());
-        working.ifPresent(w -> w.shared().jobs().close()); closeMetrics.run();
+        working.ifPresent(w -> w.shared().jobs().close());
+        closeMetrics.run();
         working.ifPresent(w -> w.archive().close());
         membership.close();
         working.flatMap(EngineParts::decisionLog).ifPresent(DecisionLog::close);

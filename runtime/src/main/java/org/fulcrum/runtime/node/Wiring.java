@@ -48,7 +48,8 @@ final class Wiring {
                     config.socketPath(),
                     connections,
                     credentials::isForbidden);
-            return new EngineOpener.RunningEngine(engine, engine.streamServer(), cpu, jobs::expect, connections, engine.jobMoves());
+            return new EngineOpener.RunningEngine(
+                    engine, engine.streamServer(), cpu, jobs::expect, connections, engine.jobMoves());
         } catch (IOException failed) {
             engine.stop(true);
             throw failed;

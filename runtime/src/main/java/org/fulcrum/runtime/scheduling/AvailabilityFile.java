@@ -1,12 +1,11 @@
 package org.fulcrum.runtime.scheduling;
 
-import java.util.Optional;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.log.LogEvent;
@@ -60,16 +59,23 @@ public final class AvailabilityFile {
     }
 
     /** Returns the stored options of {@code drain --jobs}; empty after all other orders. */
-Optional<JobDrainOrder> readJobOrder() {
- try { Properties properties = file.read();
- Optional<Instant> deadline = Optional.ofNullable(properties.getProperty("deadline")).map(Instant::parse);
- return Optional.ofNullable(properties.getProperty("jobs")).map(how -> new JobDrainOrder(how.equals("nohup"), deadline));
- } catch (IOException | DateTimeException unreadable) { return Optional.empty(); } }
+    Optional<JobDrainOrder> readJobOrder() {
+        try {
+            Properties properties = file.read();
+            Optional<Instant> deadline =
+                    Optional.ofNullable(properties.getProperty("deadline")).map(Instant::parse);
+            return Optional.ofNullable(properties.getProperty("jobs"))
+                    .map(how -> new JobDrainOrder(how.equals("nohup"), deadline));
+        } catch (IOException | DateTimeException unreadable) {
+            return Optional.empty();
+        }
+    }
 
-/** Stores the availability. */
-void write(NodeAvailability availability, Optional<JobDrainOrder> jobs) throws IOException { Properties properties = new Properties();
-jobs.ifPresent(order -> properties.setProperty("jobs", order.nohup() ? "nohup" : "yes"));
-jobs.flatMap(JobDrainOrder::deadline).ifPresent(time -> properties.setProperty("deadline", time.toString()));
+    /** Stores the availability. */
+    void write(NodeAvailability availability, Optional<JobDrainOrder> jobs) throws IOException {
+        Properties properties = new Properties();
+        jobs.ifPresent(order -> properties.setProperty("jobs", order.nohup() ? "nohup" : "yes"));
+        jobs.flatMap(JobDrainOrder::deadline).ifPresent(time -> properties.setProperty("deadline", time.toString()));
         properties.setProperty("state", availability.state().name());
         properties.setProperty("reason", availability.reason());
         properties.setProperty("by", availability.orderedBy());

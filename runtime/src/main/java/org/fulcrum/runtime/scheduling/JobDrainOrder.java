@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.scheduling;
 
-import java.util.Optional;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The options of a drain that gives all jobs new homes.

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.scheduling;
 
-import java.util.function.Supplier;
-
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -16,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
@@ -73,7 +72,10 @@ public final class NodeDrain implements AutoCloseable {
 
     private final Thread thread = Thread.ofPlatform().daemon().name("drainage").unstarted(this::run);
     private volatile NodeAvailability availability;
-    private volatile Optional<JobDrainOrder> jobOrder; private volatile boolean drainStored; private Supplier<List<String>> jobNeeds = List::of; private boolean stopping;
+    private volatile Optional<JobDrainOrder> jobOrder;
+    private volatile boolean drainStored;
+    private Supplier<List<String>> jobNeeds = List::of;
+    private boolean stopping;
     private long plannedNanos;
 
     /** The latest attempt to move a program to another node. */
@@ -110,7 +112,9 @@ public final class NodeDrain implements AutoCloseable {
         this.targets = new DrainTargets(inputs, engine);
         this.file = file;
         this.onChange = onChange;
-        availability = file.read(); drainStored = availability.isDrainOrdered(); jobOrder = drainStored ? file.readJobOrder() : Optional.empty();
+        availability = file.read();
+        drainStored = availability.isDrainOrdered();
+        jobOrder = drainStored ? file.readJobOrder() : Optional.empty();
         updateEngine();
     }
 
@@ -125,19 +129,28 @@ public final class NodeDrain implements AutoCloseable {
     }
 
     /** Returns whether a person has ordered a drain. The stop of the runtime does not count. */
-public boolean isDrainStored() { return drainStored; }
+    public boolean isDrainStored() {
+        return drainStored;
+    }
 
-/** Returns the options of the drain if jobs leave as a whole. This class then moves only the guests. */
-public Optional<JobDrainOrder> jobOrder() { return jobOrder; }
+    /** Returns the options of the drain if jobs leave as a whole. This class then moves only the guests. */
+    public Optional<JobDrainOrder> jobOrder() {
+        return jobOrder;
+    }
 
-/** Sets the source of the jobs that still need this node, one line each. The source must not block. */
-public synchronized void setJobNeeds(Supplier<List<String>> needs) { jobNeeds = needs; }
+    /** Sets the source of the jobs that still need this node, one line each. The source must not block. */
+    public synchronized void setJobNeeds(Supplier<List<String>> needs) {
+        jobNeeds = needs;
+    }
 
-/** Carries out an order: cordon, drain or open. {@code by} names the user and node that give the order. */
-public NodeAvailability changeAvailability(Order order, String reason, String by) throws OperatorException { return changeAvailability(order, reason, by, Optional.empty()); }
+    /** Carries out an order: cordon, drain or open. {@code by} names the user and node that give the order. */
+    public NodeAvailability changeAvailability(Order order, String reason, String by) throws OperatorException {
+        return changeAvailability(order, reason, by, Optional.empty());
+    }
 
-/** Carries out an order, which may be a drain of whole jobs. */
-public synchronized NodeAvailability changeAvailability(Order order, String reason, String by, Optional<JobDrainOrder> jobs) throws OperatorException {
+    /** Carries out an order, which may be a drain of whole jobs. */
+    public synchronized NodeAvailability changeAvailability(
+            Order order, String reason, String by, Optional<JobDrainOrder> jobs) throws OperatorException {
         if (reason.length() > NodeAvailability.MAX_REASON_CHARS) {
             throw new OperatorException(
                     "bad-request", "a reason can have at most " + NodeAvailability.MAX_REASON_CHARS + " characters");
@@ -158,7 +171,9 @@ public synchronized NodeAvailability changeAvailability(Order order, String reas
         }
         LOG.info(LogEvent.NODE_AVAILABILITY, "{} ordered {}: this node is now {}", by, order, next.describe());
         attempts.values().removeIf(attempt -> !attempt.inProgress);
-        jobOrder = jobs; drainStored = next.isDrainOrdered(); failedTargets.clear();
+        jobOrder = jobs;
+        drainStored = next.isDrainOrdered();
+        failedTargets.clear();
         planned.clear();
         setAvailability(next);
         return next;
@@ -268,9 +283,11 @@ public synchronized NodeAvailability changeAvailability(Order order, String reas
         failedTargets.keySet().removeIf(id -> !attempts.containsKey(NodeViews.processKey(id)));
         startMoves(programs);
         List<String> jobs = jobOrder.isPresent() ? jobNeeds.get() : List.of();
-List<String> stuck = Stream.concat(programs.stream().flatMap(this::failure), jobs.stream()).limit(NodeAvailability.MAX_STUCK).toList();
-int left = programs.size() + jobs.size();
-setAvailability(availability.withState(left == 0 ? State.DRAINED : State.DRAINING, left, stuck));
+        List<String> stuck = Stream.concat(programs.stream().flatMap(this::failure), jobs.stream())
+                .limit(NodeAvailability.MAX_STUCK)
+                .toList();
+        int left = programs.size() + jobs.size();
+        setAvailability(availability.withState(left == 0 ? State.DRAINED : State.DRAINING, left, stuck));
     }
 
     private void startMoves(List<ProcessKey> programs) {

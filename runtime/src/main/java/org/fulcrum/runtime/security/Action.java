@@ -12,7 +12,7 @@ public enum Action {
     ADOPT(Role.OWNER, "let Fulcrum manage a program"),
     RUN(Role.OWNER, "start a program"),
     KILL(Role.OWNER, "signal a job"),
-DRAIN_PLAN(Role.OPERATOR, "see the plan of a drain"),
+    DRAIN_PLAN(Role.OPERATOR, "see the plan of a drain"),
     DRAIN(Role.OPERATOR, "drain a node"),
     CORDON(Role.OPERATOR, "cordon a node"),
     UNDRAIN(Role.OPERATOR, "undrain a node"),
@@ -22,7 +22,7 @@ DRAIN_PLAN(Role.OPERATOR, "see the plan of a drain"),
     KEY(Role.ADMIN, "forbid or allow a node or person"),
     KEY_PLAN(Role.ADMIN, "see which programs end when a node is forbidden"),
     RESOLVE(Role.ADMIN, "decide about a job whose move is in doubt"),
-RELOAD(Role.ADMIN, "reload the configuration of a node"),
+    RELOAD(Role.ADMIN, "reload the configuration of a node"),
     /** A step of a move or of a message between two nodes. */
     NODE_REQUEST(Role.ADMIN, "send the requests of nodes");
 

@@ -27,6 +27,7 @@ import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.node.jobs.ScriptedJobMoves;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.fulcrum.runtime.security.ClusterKey;
@@ -40,6 +41,7 @@ import picocli.CommandLine;
 public final class SmallCluster implements AutoCloseable {
     final Map<String, ScriptedEngine> engines = new ConcurrentHashMap<>();
     private final Map<String, StreamServer> ports = new ConcurrentHashMap<>();
+    private final Map<String, ScriptedJobMoves> jobMoves = new ConcurrentHashMap<>();
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
     /** Switches off automatic moves. Otherwise, the load of this machine could move a test's processes. */
     private static final Policy MANUAL_POLICY = manualPolicy();
@@ -133,7 +135,8 @@ public final class SmallCluster implements AutoCloseable {
                             port,
                             CpuFeatures.of(List.of("avx2")),
                             (owner, callerNode) -> new JobTicket("127.0.0.1", 7801, ""),
-                            new JobConnections(name, c.runDirectory()));
+                            new JobConnections(name, c.runDirectory()),
+                            jobMoves(name));
                 });
         nodes.put(name, node);
         if (seeds.isEmpty()) {
@@ -168,6 +171,10 @@ public final class SmallCluster implements AutoCloseable {
             throw new AssertionError(name);
         }
         return engine;
+    }
+
+    ScriptedJobMoves jobMoves(String name) {
+        return jobMoves.computeIfAbsent(name, _ -> new ScriptedJobMoves());
     }
 
     void stop(String name) {

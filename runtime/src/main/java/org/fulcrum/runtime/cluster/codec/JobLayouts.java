@@ -1,12 +1,11 @@
 package org.fulcrum.runtime.cluster.codec;
 
-import org.fulcrum.runtime.cluster.message.JobRequest;
-import java.util.List;
-
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
+import java.util.List;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.JobOwner;
 import org.fulcrum.runtime.job.JobTicket;
 
@@ -14,16 +13,42 @@ import org.fulcrum.runtime.job.JobTicket;
 final class JobLayouts {
     private static final List<JobRequest.Kind> KINDS = List.of(JobRequest.Kind.values());
 
-private JobLayouts() {}
+    private JobLayouts() {}
 
-static MessageLayout<ControlMessage.JobControlQuestion> controlQuestion() {
- return new MessageLayout<>(1, (out, m) -> { out.writeLong(m.id()); WireFields.constant(out, KINDS, m.request().kind()); WireFields.text(out, m.request().job()); out.writeInt(m.request().pid()); WireFields.text(out, m.request().text()); out.writeInt(m.request().number()); out.writeBoolean(m.request().nohup()); out.writeBoolean(m.request().allowsCpuMismatch()); },
- in -> new ControlMessage.JobControlQuestion(in.readLong(), new JobRequest(WireFields.constant(in, KINDS), WireFields.text(in), in.readInt(), WireFields.text(in), in.readInt(), in.readBoolean(), in.readBoolean())));
-}
+    static MessageLayout<ControlMessage.JobControlQuestion> controlQuestion() {
+        return new MessageLayout<>(
+                1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    WireFields.constant(out, KINDS, m.request().kind());
+                    WireFields.text(out, m.request().job());
+                    out.writeInt(m.request().pid());
+                    WireFields.text(out, m.request().text());
+                    out.writeInt(m.request().number());
+                    out.writeBoolean(m.request().nohup());
+                    out.writeBoolean(m.request().allowsCpuMismatch());
+                },
+                in -> new ControlMessage.JobControlQuestion(
+                        in.readLong(),
+                        new JobRequest(
+                                WireFields.constant(in, KINDS),
+                                WireFields.text(in),
+                                in.readInt(),
+                                WireFields.text(in),
+                                in.readInt(),
+                                in.readBoolean(),
+                                in.readBoolean())));
+    }
 
-static MessageLayout<ControlMessage.JobControlAnswer> controlAnswer() {
- return new MessageLayout<>(1, (out, m) -> { out.writeLong(m.id()); WireFields.longText(out, m.json()); }, in -> new ControlMessage.JobControlAnswer(in.readLong(), WireFields.longText(in)));
-}
+    static MessageLayout<ControlMessage.JobControlAnswer> controlAnswer() {
+        return new MessageLayout<>(
+                1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    WireFields.longText(out, m.json());
+                },
+                in -> new ControlMessage.JobControlAnswer(in.readLong(), WireFields.longText(in)));
+    }
 
     static MessageLayout<ControlMessage.JobQuestion> question() {
         return new MessageLayout<>(

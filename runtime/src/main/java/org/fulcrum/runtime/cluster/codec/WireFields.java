@@ -31,13 +31,22 @@ final class WireFields {
     }
 
     /** Writes a text with a four-byte length. */
-static void longText(Output out, String text) { byte[] bytes = text.getBytes(StandardCharsets.UTF_8); out.writeInt(bytes.length); out.writeBytes(bytes); }
+    static void longText(Output out, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        out.writeInt(bytes.length);
+        out.writeBytes(bytes);
+    }
 
-static String longText(Input in) { int length = in.readInt(); int left = in.limit() - in.position();
- if (length < 0 || length > left) { throw new KryoException("length " + length + ", but only " + left + " bytes are left"); }
- return new String(in.readBytes(length), StandardCharsets.UTF_8); }
+    static String longText(Input in) {
+        int length = in.readInt();
+        int left = in.limit() - in.position();
+        if (length < 0 || length > left) {
+            throw new KryoException("length " + length + ", but only " + left + " bytes are left");
+        }
+        return new String(in.readBytes(length), StandardCharsets.UTF_8);
+    }
 
-static <T> void list(Output out, List<T> list, BiConsumer<Output, T> writer) {
+    static <T> void list(Output out, List<T> list, BiConsumer<Output, T> writer) {
         if (list.size() > 0xffff) {
             throw new KryoException("a list has " + list.size() + " items, max is " + 0xffff);
         }

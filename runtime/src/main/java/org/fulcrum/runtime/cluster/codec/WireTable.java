@@ -69,8 +69,8 @@ final class WireTable {
         kryo.register(ControlMessage.ForbidPlanAnswer.class, AccessLayouts.forbidPlanAnswer(), 50);
         kryo.register(ControlMessage.ListsQuestion.class, ReportLayout.listsQuestion(), 51);
         kryo.register(ControlMessage.ListsAnswer.class, ReportLayout.listsAnswer(), 52);
-kryo.register(ControlMessage.JobControlQuestion.class, JobLayouts.controlQuestion(), 53);
-kryo.register(ControlMessage.JobControlAnswer.class, JobLayouts.controlAnswer(), 54);
+        kryo.register(ControlMessage.JobControlQuestion.class, JobLayouts.controlQuestion(), 53);
+        kryo.register(ControlMessage.JobControlAnswer.class, JobLayouts.controlAnswer(), 54);
         return kryo;
     }
 

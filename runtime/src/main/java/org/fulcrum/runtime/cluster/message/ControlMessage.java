@@ -138,11 +138,11 @@ public sealed interface ControlMessage {
     /** Answer to {@link ListsQuestion}. The commands lack their arguments. */
     record ListsAnswer(long id, NodeReport report) implements Answer {}
 
-/** Asks a node about its jobs, or gives an order for them. A slow request first gets {@link MoveAccepted}. */
-record JobControlQuestion(long id, JobRequest request) implements Question {}
+    /** Asks a node about its jobs, or gives an order for them. A slow request first gets {@link MoveAccepted}. */
+    record JobControlQuestion(long id, JobRequest request) implements Question {}
 
-/** Answer to a {@link JobControlQuestion} that orders neither a move nor a drain. */
-record JobControlAnswer(long id, String json) implements Answer {}
+    /** Answer to a {@link JobControlQuestion} that orders neither a move nor a drain. */
+    record JobControlAnswer(long id, String json) implements Answer {}
 
     /** Answer to the three orders that change the policy: the policy after the change. */
     record PolicyAnswer(long id, VersionedPolicy policy) implements Answer {}

@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.cluster.message;
 
-import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.security.Caller;
 
 /**
  * A question or an order about the jobs of one node.
@@ -11,14 +11,22 @@ import org.fulcrum.runtime.api.OperatorException;
  * @param text target of a move, or reason of a drain; may be empty
  * @param number a signal, or the seconds until the deadline of a drain; 0 for none
  */
-public record JobRequest(Kind kind, String job, int pid, String text, int number, boolean nohup, boolean allowsCpuMismatch) {
+public record JobRequest(
+        Kind kind, String job, int pid, String text, int number, boolean nohup, boolean allowsCpuMismatch) {
     /** The kinds of requests. The order is part of the wire format. */
     public enum Kind {
         /** Lists all jobs, or the job with an id. */
         LIST,
         /** Returns the id of the job of a process. */
         IDENTIFY,
-        EXPLAIN, MIGRATE, KILL, RESUME, DISCARD, DRAIN, DRAIN_PLAN, DRAIN_STATE,
+        EXPLAIN,
+        MIGRATE,
+        KILL,
+        RESUME,
+        DISCARD,
+        DRAIN,
+        DRAIN_PLAN,
+        DRAIN_STATE,
         /** Lists the processes of users that Fulcrum does not manage. */
         UNMANAGED;
 
@@ -32,7 +40,8 @@ public record JobRequest(Kind kind, String job, int pid, String text, int number
     @FunctionalInterface
     public interface Handler {
         /** Carries out a request whose caller has the necessary role. */
-        ControlMessage.Answer answer(ControlMessage.JobControlQuestion question, Caller caller) throws OperatorException;
+        ControlMessage.Answer answer(ControlMessage.JobControlQuestion question, Caller caller)
+                throws OperatorException;
     }
 
     /** Returns a request without options. */

@@ -1,8 +1,6 @@
 package org.fulcrum.runtime.cluster.request;
 
 import java.net.InetSocketAddress;
-import org.fulcrum.runtime.cluster.message.JobRequest;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +21,7 @@ import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
@@ -78,9 +77,13 @@ public final class NodeRequests implements Peers, AutoCloseable {
 
     /** Lets this node answer its own requests from now on. Returns the server for the requests of other members. */
     public RequestServer answerWith(
-            PeerRequestHandler handler, PolicyOrders policy, ArchiveRequests archive, JobRequest.Handler jobs, int clusterPort) {
-        RequestDispatcher own =
-                new RequestDispatcher(credentials, handler, policy, archive, jobs, access, this, directory, clusterPort);
+            PeerRequestHandler handler,
+            PolicyOrders policy,
+            ArchiveRequests archive,
+            JobRequest.Handler jobs,
+            int clusterPort) {
+        RequestDispatcher own = new RequestDispatcher(
+                credentials, handler, policy, archive, jobs, access, this, directory, clusterPort);
         dispatcher = own;
         return new RequestServer(credentials, directory, own);
     }
@@ -215,28 +218,45 @@ public final class NodeRequests implements Peers, AutoCloseable {
     }
 
     /** Returns false if a node is known to run a release without whole jobs. */
-public boolean knowsJobs(String node) { return !directory.runsEarlierRelease(node); }
+    public boolean knowsJobs(String node) {
+        return !directory.runsEarlierRelease(node);
+    }
 
-/** Returns the stream port of another node; empty if the node is unknown. */
-public Optional<InetSocketAddress> streamPort(String node) {
- try { RequestStream.Endpoint endpoint = directory.endpoint(node); return Optional.of(new InetSocketAddress(endpoint.host(), endpoint.port())); } catch (OperatorException unknown) { return Optional.empty(); } }
+    /** Returns the stream port of another node; empty if the node is unknown. */
+    public Optional<InetSocketAddress> streamPort(String node) {
+        try {
+            RequestStream.Endpoint endpoint = directory.endpoint(node);
+            return Optional.of(new InetSocketAddress(endpoint.host(), endpoint.port()));
+        } catch (OperatorException unknown) {
+            return Optional.empty();
+        }
+    }
 
-/** Sends a request about jobs whose answer is JSON. */
-public CompletableFuture<String> askAboutJobs(String node, JobRequest request, Caller caller) {
- var question = new ControlMessage.JobControlQuestion(nextId(), request);
- return ask(node, caller, question, ControlMessage.JobControlAnswer.class, ControlMessage.JobControlAnswer::json); }
+    /** Sends a request about jobs whose answer is JSON. */
+    public CompletableFuture<String> askAboutJobs(String node, JobRequest request, Caller caller) {
+        var question = new ControlMessage.JobControlQuestion(nextId(), request);
+        return ask(
+                node, caller, question, ControlMessage.JobControlAnswer.class, ControlMessage.JobControlAnswer::json);
+    }
 
-/** Orders the move of a whole job at its home node. */
-public CompletableFuture<MoveResult> moveJob(String node, JobRequest request, Caller caller) {
- var question = new ControlMessage.JobControlQuestion(nextId(), request);
- return ask(node, caller, question, ControlMessage.MoveEnded.class, ControlMessage.MoveEnded::result); }
+    /** Orders the move of a whole job at its home node. */
+    public CompletableFuture<MoveResult> moveJob(String node, JobRequest request, Caller caller) {
+        var question = new ControlMessage.JobControlQuestion(nextId(), request);
+        return ask(node, caller, question, ControlMessage.MoveEnded.class, ControlMessage.MoveEnded::result);
+    }
 
-/** Orders a node to send its guests away, and to give its jobs new homes. */
-public CompletableFuture<NodeAvailability> drainJobs(String node, JobRequest request, Caller caller) {
- var question = new ControlMessage.JobControlQuestion(nextId(), request);
- return ask(node, caller, question, ControlMessage.AvailabilityAnswer.class, ControlMessage.AvailabilityAnswer::availability); }
+    /** Orders a node to send its guests away, and to give its jobs new homes. */
+    public CompletableFuture<NodeAvailability> drainJobs(String node, JobRequest request, Caller caller) {
+        var question = new ControlMessage.JobControlQuestion(nextId(), request);
+        return ask(
+                node,
+                caller,
+                question,
+                ControlMessage.AvailabilityAnswer.class,
+                ControlMessage.AvailabilityAnswer::availability);
+    }
 
-/** Asks a node to become the home node of a new job. */
+    /** Asks a node to become the home node of a new job. */
     public CompletableFuture<JobTicket> requestJob(String node, JobOwner owner, Caller caller) {
         return ask(
                 node,
@@ -321,7 +341,8 @@ public CompletableFuture<NodeAvailability> drainJobs(String node, JobRequest req
 
     private CompletableFuture<ControlMessage.Answer> send(String node, Request request) {
         if (request.question() instanceof ControlMessage.ForbidPlanQuestion
-                || request.question() instanceof ControlMessage.ListsQuestion || request.question() instanceof ControlMessage.JobControlQuestion) {
+                || request.question() instanceof ControlMessage.ListsQuestion
+                || request.question() instanceof ControlMessage.JobControlQuestion) {
             // An older node would close the connection, with all other questions on it.
             if (directory.runsEarlierRelease(node)) {
                 return CompletableFuture.completedFuture(new ControlMessage.ErrorAnswer(

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.cluster.request;
 
-import org.fulcrum.runtime.cluster.message.JobRequest;
-
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -11,6 +9,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
 import org.fulcrum.runtime.cluster.message.Request;
@@ -35,7 +34,8 @@ final class RequestDispatcher {
     private final Credentials credentials;
     private final PeerRequestHandler handler;
     private final PolicyOrders policy;
-    private final ArchiveRequests archive; private final JobRequest.Handler jobs;
+    private final ArchiveRequests archive;
+    private final JobRequest.Handler jobs;
     private final AccessControl access;
     private final Peers peers;
     private final MemberDirectory directory;
@@ -47,7 +47,8 @@ final class RequestDispatcher {
             Credentials credentials,
             PeerRequestHandler handler,
             PolicyOrders policy,
-            ArchiveRequests archive, JobRequest.Handler jobs,
+            ArchiveRequests archive,
+            JobRequest.Handler jobs,
             AccessControl access,
             Peers peers,
             MemberDirectory directory,
@@ -55,7 +56,8 @@ final class RequestDispatcher {
         this.credentials = credentials;
         this.handler = handler;
         this.policy = policy;
-        this.archive = archive; this.jobs = jobs;
+        this.archive = archive;
+        this.jobs = jobs;
         this.access = access;
         this.peers = peers;
         this.directory = directory;
@@ -110,8 +112,11 @@ final class RequestDispatcher {
                                 ? new ControlMessage.MoveEnded(id, result)
                                 : new ControlMessage.ErrorAnswer(id, "internal", failed.toString())));
             } else {
-                if (request.question() instanceof ControlMessage.JobControlQuestion q && q.request().kind().isSlow()) { reply.accept(new ControlMessage.MoveAccepted(id)); }
-finish.accept(carryOutAndRecord(peer, address, request));
+                if (request.question() instanceof ControlMessage.JobControlQuestion q
+                        && q.request().kind().isSlow()) {
+                    reply.accept(new ControlMessage.MoveAccepted(id));
+                }
+                finish.accept(carryOutAndRecord(peer, address, request));
             }
         } catch (OperatorException refused) {
             finish.accept(ControlMessage.ErrorAnswer.of(id, refused));
@@ -166,7 +171,7 @@ finish.accept(carryOutAndRecord(peer, address, request));
             case ControlMessage.MailQuestion q -> new ControlMessage.MailAnswer(id, findMailbox(peer, q.query()));
 
             case ControlMessage.JobControlQuestion q -> jobs.answer(q, caller);
-case ControlMessage.ArchiveQuestion q -> archive.read(q, caller);
+            case ControlMessage.ArchiveQuestion q -> archive.read(q, caller);
             case ControlMessage.DismissQuestion q -> archive.dismiss(q, caller);
             case ControlMessage.MoveQuestion q -> throw new IllegalArgumentException("a move has two answers");
         };

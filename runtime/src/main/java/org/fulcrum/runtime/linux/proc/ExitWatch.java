@@ -1,28 +1,32 @@
 package org.fulcrum.runtime.linux.proc;
 
-import org.fulcrum.runtime.abi.ExitReports;
-import org.fulcrum.runtime.linux.sys.Descriptors;
 import java.io.IOException;
-import java.util.function.Consumer;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.Epoll;
-import java.util.concurrent.locks.LockSupport;
-import java.util.Optional;
-import java.util.Map;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 import java.util.HashMap;
-import org.fulcrum.runtime.abi.Nr;
-
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.abi.ExitReports;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Epoll;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
-/** Reports the ends of processes that are no children of the runtime. One thread calls {@link #await}; any thread may add processes. */
+/**
+ * Reports the ends of processes that are no children of the runtime. One thread calls {@link #await}; any thread may
+ * add processes.
+ */
 public final class ExitWatch implements AutoCloseable {
     /** Index of the exit status in {@link ProcFs#stat}. */
     private static final int EXIT_CODE = 49;
+
     private static final int START = 19;
 
     /** The kernel reports the end of a process a moment before its status. */
     private static final int STATUS_TRIES = 10;
+
     private static final long STATUS_PAUSE_NANOS = 2_000_000;
 
     private record Subject(int pid, long startTicks, Consumer<OptionalInt> listener) {}
@@ -35,6 +39,7 @@ public final class ExitWatch implements AutoCloseable {
 
     /** Open only while processes are watched, because each process of the machine wakes the reader. */
     private Optional<ProcConnector> connector = Optional.empty();
+
     private boolean closed;
 
     /** Creates a watch for the running kernel. A pidfd has the exit status since Linux 6.15. */
@@ -44,7 +49,10 @@ public final class ExitWatch implements AutoCloseable {
 
     /** Returns whether a process has a living thread. Its main thread may be a zombie. */
     public static boolean runs(int pid, long startTicks) {
-        return ProcStat.of(pid).filter(stat -> stat.startTicks() == startTicks && (stat.threads() > 1 || "ZX".indexOf(stat.state()) < 0)).isPresent();
+        return ProcStat.of(pid)
+                .filter(stat ->
+                        stat.startTicks() == startTicks && (stat.threads() > 1 || "ZX".indexOf(stat.state()) < 0))
+                .isPresent();
     }
 
     /**
@@ -112,7 +120,9 @@ public final class ExitWatch implements AutoCloseable {
     private static OptionalInt zombieStatus(Subject subject) {
         try {
             String[] words = ProcFs.stat(subject.pid);
-            return Long.parseLong(words[START]) == subject.startTicks ? OptionalInt.of(Integer.parseInt(words[EXIT_CODE].strip())) : OptionalInt.empty();
+            return Long.parseLong(words[START]) == subject.startTicks
+                    ? OptionalInt.of(Integer.parseInt(words[EXIT_CODE].strip()))
+                    : OptionalInt.empty();
         } catch (IOException reaped) {
             return OptionalInt.empty();
         }
@@ -120,7 +130,8 @@ public final class ExitWatch implements AutoCloseable {
 
     private synchronized OptionalInt reapedStatus(int pidfd, int pid) {
         info.putLong(0, ExitReports.PIDFD_INFO_EXIT);
-        if (Kernel.call(Nr.IOCTL, pidfd, ExitReports.PIDFD_GET_INFO, info.address()) == 0 && (info.getLong(0) & ExitReports.PIDFD_INFO_EXIT) != 0) {
+        if (Kernel.call(Nr.IOCTL, pidfd, ExitReports.PIDFD_GET_INFO, info.address()) == 0
+                && (info.getLong(0) & ExitReports.PIDFD_INFO_EXIT) != 0) {
             return OptionalInt.of(info.getInt(ExitReports.PIDFD_INFO_EXIT_CODE));
         }
         readConnector();
@@ -128,7 +139,8 @@ public final class ExitWatch implements AutoCloseable {
     }
 
     private synchronized void readConnector() {
-        connector.ifPresent(open -> open.read((pid, status) -> connectorStatusByPid.replace(pid, OptionalInt.of(status))));
+        connector.ifPresent(
+                open -> open.read((pid, status) -> connectorStatusByPid.replace(pid, OptionalInt.of(status))));
     }
 
     private synchronized void closeUnusedConnector() {

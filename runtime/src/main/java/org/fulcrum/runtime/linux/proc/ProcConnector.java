@@ -1,17 +1,17 @@
 package org.fulcrum.runtime.linux.proc;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.fulcrum.runtime.abi.ExitReports;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SocketFlags;
 import org.fulcrum.runtime.linux.sys.Descriptors;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.ByteBuffer;
-import java.util.Optional;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.abi.Nr;
-import java.nio.file.Files;
 
 /** Receives the exit statuses of all processes of the machine from the kernel. Not thread-safe. */
 final class ProcConnector implements AutoCloseable {
@@ -26,7 +26,13 @@ final class ProcConnector implements AutoCloseable {
 
     /** Opens the connector. Empty in a container, and without CAP_NET_ADMIN before Linux 6.6. */
     static Optional<ProcConnector> open() {
-        long fd = seesPidsOfMachine() ? Kernel.call(Nr.SOCKET, ExitReports.AF_NETLINK, SocketFlags.SOCK_DGRAM | SocketFlags.SOCK_CLOEXEC, ExitReports.NETLINK_CONNECTOR) : -1;
+        long fd = seesPidsOfMachine()
+                ? Kernel.call(
+                        Nr.SOCKET,
+                        ExitReports.AF_NETLINK,
+                        SocketFlags.SOCK_DGRAM | SocketFlags.SOCK_CLOEXEC,
+                        ExitReports.NETLINK_CONNECTOR)
+                : -1;
         if (fd < 0) {
             return Optional.empty();
         }
@@ -40,7 +46,9 @@ final class ProcConnector implements AutoCloseable {
 
     private static boolean seesPidsOfMachine() {
         try {
-            return Files.readSymbolicLink(Path.of("/proc/self/ns/pid")).toString().equals(ExitReports.FIRST_PID_NAMESPACE);
+            return Files.readSymbolicLink(Path.of("/proc/self/ns/pid"))
+                    .toString()
+                    .equals(ExitReports.FIRST_PID_NAMESPACE);
         } catch (IOException unknown) {
             return false;
         }
@@ -55,7 +63,10 @@ final class ProcConnector implements AutoCloseable {
         int bytes = ExitReports.EVENT_KIND + Integer.BYTES;
         ByteBuffer out = message.buffer();
         out.putInt(bytes).putInt(ExitReports.NLMSG_DONE).putLong(0); // nlmsghdr
-        out.putInt(ExitReports.CN_IDX_PROC).putInt(ExitReports.CN_VAL_PROC).putLong(0).putInt(Integer.BYTES); // cn_msg
+        out.putInt(ExitReports.CN_IDX_PROC)
+                .putInt(ExitReports.CN_VAL_PROC)
+                .putLong(0)
+                .putInt(Integer.BYTES); // cn_msg
         out.putInt(operation);
         return Kernel.call(Nr.WRITE, fd, message.address(), bytes) == bytes;
     }
@@ -64,11 +75,14 @@ final class ProcConnector implements AutoCloseable {
         return fd;
     }
 
-    /** Reports the pid and the status of wait(2) of each main thread that has ended since the last call. Does not block. */
+    /**
+     * Reports the pid and the status of wait(2) of each main thread that has ended since the last call. Does not block.
+     */
     void read(BiConsumer<Integer, Integer> listener) {
         while (Kernel.call(Nr.RECVFROM, fd, message.address(), message.size(), SocketFlags.MSG_DONTWAIT) > 0) {
             int pid = message.getInt(ExitReports.EVENT_PROCESS);
-            if (message.getInt(ExitReports.EVENT_KIND) == ExitReports.PROC_EVENT_EXIT && message.getInt(ExitReports.EVENT_THREAD) == pid) {
+            if (message.getInt(ExitReports.EVENT_KIND) == ExitReports.PROC_EVENT_EXIT
+                    && message.getInt(ExitReports.EVENT_THREAD) == pid) {
                 listener.accept(pid, message.getInt(ExitReports.EVENT_EXIT_CODE));
             }
         }

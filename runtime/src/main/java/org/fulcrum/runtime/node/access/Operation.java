@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.node.access;
 
-import org.fulcrum.runtime.cluster.message.JobRequest;
-
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -9,6 +7,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.security.Action;
 
 /**
@@ -55,7 +54,7 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
             case ControlMessage.ArchiveQuestion q -> on(Action.VIEW, node, "archive");
             case ControlMessage.DismissQuestion q -> on(Action.DISMISS, node, q.node());
             case ControlMessage.JobControlQuestion q -> ofJobs(node, q.request());
-case ControlMessage.JobQuestion q ->
+            case ControlMessage.JobQuestion q ->
                 on(Action.RUN, node, "as user " + q.owner().uid());
             case ControlMessage.ReserveQuestion q ->
                 on(Action.NODE_REQUEST, node, "host " + q.request().process());
@@ -66,20 +65,21 @@ case ControlMessage.JobQuestion q ->
     }
 
     private static Operation ofJobs(String node, JobRequest request) {
- String job = "job " + request.job();
- String nohup = request.nohup() ? " --nohup" : "";
- return switch (request.kind()) {
- case LIST, IDENTIFY -> on(Action.VIEW, node, "jobs");
- case EXPLAIN -> on(Action.EXPLAIN, node, request.pid(), job);
- case MIGRATE -> on(Action.MIGRATE, node, request.pid(), job + " to " + request.text() + nohup);
- case KILL -> on(Action.KILL, node, request.pid(), job + " with signal " + request.number());
- case RESUME -> on(Action.RESOLVE, node, "resume " + job);
- case DISCARD -> on(Action.RESOLVE, node, "discard " + job);
- case DRAIN -> on(Action.DRAIN, node, ("--jobs" + nohup + " " + request.text()).strip());
- case DRAIN_PLAN, DRAIN_STATE, UNMANAGED -> on(Action.DRAIN_PLAN, node, "--jobs");
- }; }
+        String job = "job " + request.job();
+        String nohup = request.nohup() ? " --nohup" : "";
+        return switch (request.kind()) {
+            case LIST, IDENTIFY -> on(Action.VIEW, node, "jobs");
+            case EXPLAIN -> on(Action.EXPLAIN, node, request.pid(), job);
+            case MIGRATE -> on(Action.MIGRATE, node, request.pid(), job + " to " + request.text() + nohup);
+            case KILL -> on(Action.KILL, node, request.pid(), job + " with signal " + request.number());
+            case RESUME -> on(Action.RESOLVE, node, "resume " + job);
+            case DISCARD -> on(Action.RESOLVE, node, "discard " + job);
+            case DRAIN -> on(Action.DRAIN, node, ("--jobs" + nohup + " " + request.text()).strip());
+            case DRAIN_PLAN, DRAIN_STATE, UNMANAGED -> on(Action.DRAIN_PLAN, node, "--jobs");
+        };
+    }
 
-private static String describe(ProcessTerms.Change change) {
+    private static String describe(ProcessTerms.Change change) {
         return Stream.of(
                         change.kind().map(ProcessTerms.Kind::word),
                         change.automatic().map(on -> "auto=" + on),

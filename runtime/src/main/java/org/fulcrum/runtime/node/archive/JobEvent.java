@@ -4,4 +4,11 @@ import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.move.job.Job;
 
 /** An event about a job of this node. The components have the meanings of those in {@link ClusterEvent}. */
-public record JobEvent(Job job, ClusterEvent.Kind kind, ClusterEvent.Result result, String to, String askedBy, String reason, String detail) {}
+public record JobEvent(
+        Job job,
+        ClusterEvent.Kind kind,
+        ClusterEvent.Result result,
+        String to,
+        String askedBy,
+        String reason,
+        String detail) {}

@@ -138,9 +138,12 @@ public final class NodeArchive implements AutoCloseable {
     }
 
     /** Records the move or the loss of a job of this node. */
-public void jobChanged(JobEvent event) { long now = System.currentTimeMillis(); submit(() -> ownEvents.jobChanged(event, now)); }
+    public void jobChanged(JobEvent event) {
+        long now = System.currentTimeMillis();
+        submit(() -> ownEvents.jobChanged(event, now));
+    }
 
-/** Records what has changed in this node's own report. */
+    /** Records what has changed in this node's own report. */
     public void ownReportChanged(NodeReport report) {
         long now = System.currentTimeMillis();
         submit(() -> ownEvents.reportChanged(report, now));

@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.node.archive;
 
-import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.move.job.Job;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,9 +18,11 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.security.Action;
 
@@ -87,11 +86,17 @@ final class OwnEvents {
                 .orderedBy(asker, byNode && activity.askedBy().isEmpty(), reason));
     }
 
-    void jobChanged(JobEvent change, long nowMillis) { Job job = change.job();
- StoredProgram first = job.firstPid() > 0 ? new StoredProgram(self, job.firstPid(), job.uid(), job.user(), job.command()) : null;
- sink.accept(event(nowMillis, change.kind(), self, change.result(), "job " + job.id() + " " + change.detail()).about(first, change.to()).orderedBy(change.askedBy(), false, change.reason())); }
+    void jobChanged(JobEvent change, long nowMillis) {
+        Job job = change.job();
+        StoredProgram first = job.firstPid() > 0
+                ? new StoredProgram(self, job.firstPid(), job.uid(), job.user(), job.command())
+                : null;
+        sink.accept(event(nowMillis, change.kind(), self, change.result(), "job " + job.id() + " " + change.detail())
+                .about(first, change.to())
+                .orderedBy(change.askedBy(), false, change.reason()));
+    }
 
-/** The engine stores no cause if the home node stops, so the stored cause may be that of an earlier homecoming. */
+    /** The engine stores no cause if the home node stops, so the stored cause may be that of an earlier homecoming. */
     private static String homecomingReason(ProcessStatus process) {
         return "must come home"
                 + process.lastHomecomingCause()
@@ -116,8 +121,11 @@ final class OwnEvents {
                                 result,
                                 Action.of(q.order()).word() + " " + self + end)
                         .orderedBy(asker, false, q.reason()));
-            case ControlMessage.JobControlQuestion q when q.request().kind() == JobRequest.Kind.DRAIN -> sink.accept(event(nowMillis, ClusterEvent.Kind.DRAIN, self, result, "drain " + self + " --jobs" + end).orderedBy(asker, false, q.request().text()));
-case ControlMessage.PolicyQuestion q -> {
+            case ControlMessage.JobControlQuestion q
+            when q.request().kind() == JobRequest.Kind.DRAIN ->
+                sink.accept(event(nowMillis, ClusterEvent.Kind.DRAIN, self, result, "drain " + self + " --jobs" + end)
+                        .orderedBy(asker, false, q.request().text()));
+            case ControlMessage.PolicyQuestion q -> {
                 String changes =
                         q.changes().entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
                 sink.accept(event(nowMillis, ClusterEvent.Kind.POLICY, "", result, "set " + changes + end)

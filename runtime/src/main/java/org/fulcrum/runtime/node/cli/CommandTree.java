@@ -1,10 +1,5 @@
 package org.fulcrum.runtime.node.cli;
 
-import org.fulcrum.runtime.node.cli.job.KillVerb;
-import org.fulcrum.runtime.node.cli.job.WaitVerb;
-import org.fulcrum.runtime.node.cli.job.ResolveVerb;
-import org.fulcrum.runtime.node.cli.job.JobsVerb;
-
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +17,10 @@ import org.fulcrum.runtime.node.cli.cluster.SiteVerb;
 import org.fulcrum.runtime.node.cli.cluster.SitesVerb;
 import org.fulcrum.runtime.node.cli.cluster.TopVerb;
 import org.fulcrum.runtime.node.cli.cluster.UndrainVerb;
+import org.fulcrum.runtime.node.cli.job.JobsVerb;
+import org.fulcrum.runtime.node.cli.job.KillVerb;
+import org.fulcrum.runtime.node.cli.job.ResolveVerb;
+import org.fulcrum.runtime.node.cli.job.WaitVerb;
 import org.fulcrum.runtime.node.cli.program.AdoptVerb;
 import org.fulcrum.runtime.node.cli.program.ClassVerb;
 import org.fulcrum.runtime.node.cli.program.ExplainVerb;
@@ -87,8 +86,15 @@ public final class CommandTree {
         verbs.put("run", () -> passingOptionsOn(new RunVerb()));
         verbs.put("mpirun", () -> passingOptionsOn(new MpirunVerb()));
         verbs.put("ps", PsVerb::new);
-        verbs.put("jobs", JobsVerb::new); verbs.put("wait", WaitVerb::new); verbs.put("kill", () -> new CommandLine(new KillVerb()).setUnmatchedOptionsArePositionalParams(true).setPosixClusteredShortOptionsAllowed(false)); verbs.put("resolve", ResolveVerb::new);
-verbs.put("nodes", NodesVerb::new);
+        verbs.put("jobs", JobsVerb::new);
+        verbs.put("wait", WaitVerb::new);
+        verbs.put(
+                "kill",
+                () -> new CommandLine(new KillVerb())
+                        .setUnmatchedOptionsArePositionalParams(true)
+                        .setPosixClusteredShortOptionsAllowed(false));
+        verbs.put("resolve", ResolveVerb::new);
+        verbs.put("nodes", NodesVerb::new);
         verbs.put("sites", SitesVerb::new);
         verbs.put("site", SiteVerb::new);
         verbs.put("top", TopVerb::new);

@@ -1,34 +1,36 @@
 package org.fulcrum.runtime.node.jobs;
 
-import java.util.concurrent.ConcurrentHashMap;
-import org.fulcrum.runtime.move.job.JobMoves;
-import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
-import java.util.Objects;
-import org.fulcrum.runtime.scheduling.JobDrainOrder;
-import org.fulcrum.runtime.api.OperatorException;
-import java.util.stream.Collectors;
-import java.util.List;
 import java.util.Comparator;
-import org.fulcrum.runtime.api.Verdict;
-import java.util.function.LongSupplier;
-import org.fulcrum.runtime.log.Failures;
-import org.fulcrum.runtime.move.job.Job;
-import org.slf4j.Logger;
-import org.fulcrum.runtime.api.MoveResult;
-import java.util.Optional;
-import java.util.Map;
 import java.util.HashMap;
-import org.fulcrum.runtime.log.LogEvent;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives all jobs new homes while {@code drain --jobs} is ordered. Thread-safe. */
 final class JobDrain {
     static final int MAX_IN_FLIGHT = 4;
 
-    /** Before a deadline, simultaneous moves share at most this memory. Otherwise several large jobs could all be too late. */
+    /**
+     * Before a deadline, simultaneous moves share at most this memory. Otherwise several large jobs could all be too
+     * late.
+     */
     private static final long MAX_SHARED_BYTES = 256L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(JobDrain.class);
@@ -66,14 +68,24 @@ final class JobDrain {
         Set<String> ids = jobs.stream().map(Job::id).collect(Collectors.toSet());
         failures.keySet().retainAll(ids);
         sizes.keySet().retainAll(ids);
-        Set<String> frozen = mover.moves().openMoves().stream().map(move -> move.job().id()).collect(Collectors.toSet());
-        List<Job> due = sorted(jobs.stream().filter(job -> isDue(job) && !frozen.contains(job.id())).toList(), order, sizes);
+        Set<String> frozen =
+                mover.moves().openMoves().stream().map(move -> move.job().id()).collect(Collectors.toSet());
+        List<Job> due = sorted(
+                jobs.stream()
+                        .filter(job -> isDue(job) && !frozen.contains(job.id()))
+                        .toList(),
+                order,
+                sizes);
         // Jobs whose moves fail slowly must not keep the others from their turn.
-        due.sort(Comparator.comparing(job -> Optional.ofNullable(failures.get(job.id())).filter(last -> last.pauseMillis > FIRST_RETRY_MILLIS).isPresent()));
+        due.sort(Comparator.comparing(job -> Optional.ofNullable(failures.get(job.id()))
+                .filter(last -> last.pauseMillis > FIRST_RETRY_MILLIS)
+                .isPresent()));
         for (Job job : due) {
             long bytes = Objects.requireNonNull(sizes.get(job.id())).bytes();
-            long sharedBytes = bytes + flights.values().stream().mapToLong(Flight::bytes).sum();
-            if (flights.size() >= MAX_IN_FLIGHT || (order.deadline().isPresent() && !flights.isEmpty() && sharedBytes > MAX_SHARED_BYTES)) {
+            long sharedBytes =
+                    bytes + flights.values().stream().mapToLong(Flight::bytes).sum();
+            if (flights.size() >= MAX_IN_FLIGHT
+                    || (order.deadline().isPresent() && !flights.isEmpty() && sharedBytes > MAX_SHARED_BYTES)) {
                 return;
             }
             flights.put(job.id(), new Flight(clockMillis.getAsLong(), bytes));
@@ -91,7 +103,8 @@ final class JobDrain {
 
     /** Returns jobs in the order of their departure. Adds the missing sizes to {@code known}. */
     private List<Job> sorted(List<Job> jobs, JobDrainOrder order, Map<String, JobSize> known) {
-        List<Job> unknown = jobs.stream().filter(job -> !known.containsKey(job.id())).toList();
+        List<Job> unknown =
+                jobs.stream().filter(job -> !known.containsKey(job.id())).toList();
         Map<String, Set<Integer>> members = registry.members(unknown);
         unknown.forEach(job -> known.put(job.id(), JobSize.of(job, members.getOrDefault(job.id(), Set.of()))));
         List<Job> sorted = new ArrayList<>(jobs);
@@ -101,7 +114,9 @@ final class JobDrain {
 
     /** Without a deadline, the largest job is first, because the targets still have the most memory then. */
     static Comparator<JobSize> precedence(JobDrainOrder order) {
-        return order.deadline().isPresent() ? Comparator.comparingDouble(JobSize::secondsPerByte).reversed() : Comparator.comparingLong(JobSize::bytes).reversed();
+        return order.deadline().isPresent()
+                ? Comparator.comparingDouble(JobSize::secondsPerByte).reversed()
+                : Comparator.comparingLong(JobSize::bytes).reversed();
     }
 
     private static JobMoves.Options options(JobDrainOrder order) {
@@ -126,7 +141,14 @@ final class JobDrain {
     }
 
     private void storeFailure(String id, String text, boolean isTemporary) {
-        failures.compute(id, (_, last) -> new Failure(text, clockMillis.getAsLong(), last == null || isTemporary ? FIRST_RETRY_MILLIS : Math.min(2 * last.pauseMillis, MAX_RETRY_MILLIS)));
+        failures.compute(
+                id,
+                (_, last) -> new Failure(
+                        text,
+                        clockMillis.getAsLong(),
+                        last == null || isTemporary
+                                ? FIRST_RETRY_MILLIS
+                                : Math.min(2 * last.pauseMillis, MAX_RETRY_MILLIS)));
     }
 
     /** Returns why the latest move of a job has failed. */
@@ -135,7 +157,10 @@ final class JobDrain {
     }
 
     long longestMoveMillis() {
-        return flights.values().stream().mapToLong(flight -> clockMillis.getAsLong() - flight.startMillis).max().orElse(0);
+        return flights.values().stream()
+                .mapToLong(flight -> clockMillis.getAsLong() - flight.startMillis)
+                .max()
+                .orElse(0);
     }
 
     List<JobDrainPlan.Step> plan(JobDrainOrder order) {
@@ -144,7 +169,12 @@ final class JobDrain {
         for (Job job : sorted(registry.running(), order, new HashMap<>())) {
             JobMover.Preview preview = mover.explainBest(job, options(order), choice);
             Verdict verdict = preview.verdict();
-            steps.add(new JobDrainPlan.Step(job.id(), job.command(), verdict.possible() ? preview.target() : null, verdict.estimatedBytes(), verdict.reasons()));
+            steps.add(new JobDrainPlan.Step(
+                    job.id(),
+                    job.command(),
+                    verdict.possible() ? preview.target() : null,
+                    verdict.estimatedBytes(),
+                    verdict.reasons()));
         }
         return steps;
     }

@@ -1,23 +1,23 @@
 package org.fulcrum.runtime.node.jobs;
 
-import org.fulcrum.runtime.scheduling.NodeDrain;
-import java.util.concurrent.Semaphore;
-import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
-import org.fulcrum.runtime.scheduling.JobDrainOrder;
-import org.fulcrum.runtime.security.Caller;
-import org.fulcrum.runtime.api.OperatorException;
 import java.util.List;
-import java.util.function.IntFunction;
-import org.slf4j.Logger;
-import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.move.Engine;
 import java.util.Optional;
-import java.util.function.Supplier;
-import org.fulcrum.runtime.log.LogEvent;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.fulcrum.runtime.scheduling.NodeDrain;
+import org.fulcrum.runtime.security.Caller;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the {@link JobDrain} while its order stands, and reports the progress. Thread-safe. */
 final class JobDrainLoop implements AutoCloseable {
@@ -30,12 +30,13 @@ final class JobDrainLoop implements AutoCloseable {
     private final NodeDrain nodeDrain;
     private final JobDrain drain;
     private final SwitchOffCheck check;
-private final Semaphore wakeUps = new Semaphore(0);
+    private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = Thread.ofPlatform().daemon().name("job drain").unstarted(this::run);
     private volatile List<String> needs = UNCHECKED;
     private volatile boolean closed;
 
-    JobDrainLoop(String self, NodeDrain nodeDrain, JobMover mover, Engine engine, Supplier<List<ProcessKey>> calledJobs) {
+    JobDrainLoop(
+            String self, NodeDrain nodeDrain, JobMover mover, Engine engine, Supplier<List<ProcessKey>> calledJobs) {
         this.self = self;
         this.nodeDrain = nodeDrain;
         drain = new JobDrain(mover, this::startMove, () -> System.nanoTime() / 1_000_000);
@@ -56,7 +57,8 @@ private final Semaphore wakeUps = new Semaphore(0);
 
     synchronized NodeAvailability order(JobDrainOrder order, String reason, Caller caller) throws OperatorException {
         needs = UNCHECKED;
-        NodeAvailability availability = nodeDrain.changeAvailability(NodeAvailability.Order.DRAIN, reason, caller.toString(), Optional.of(order));
+        NodeAvailability availability = nodeDrain.changeAvailability(
+                NodeAvailability.Order.DRAIN, reason, caller.toString(), Optional.of(order));
         drain.reset();
         wakeUps.release();
         return availability;
@@ -70,15 +72,22 @@ private final Semaphore wakeUps = new Semaphore(0);
                 LOG.error(LogEvent.INTERNAL_ERROR, "checking the drain of the jobs failed, trying again", failed);
             }
             try {
- if (wakeUps.tryAcquire(nodeDrain.jobOrder().isPresent() ? POLL_NANOS : Long.MAX_VALUE, TimeUnit.NANOSECONDS)) { wakeUps.drainPermits(); }
- } catch (InterruptedException stopped) { return; }
+                if (wakeUps.tryAcquire(
+                        nodeDrain.jobOrder().isPresent() ? POLL_NANOS : Long.MAX_VALUE, TimeUnit.NANOSECONDS)) {
+                    wakeUps.drainPermits();
+                }
+            } catch (InterruptedException stopped) {
+                return;
+            }
         }
     }
 
     private synchronized void step() {
         nodeDrain.jobOrder().ifPresent(order -> {
             drain.startMoves(order, nodeDrain.availability().orderedBy());
-            needs = check.needs().stream().map(line -> PlainText.shortened(line, MAX_LINE_CHARS)).toList();
+            needs = check.needs().stream()
+                    .map(line -> PlainText.shortened(line, MAX_LINE_CHARS))
+                    .toList();
         });
     }
 

@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.node.jobs;
 
-import org.fulcrum.runtime.api.Reason;
 import java.util.List;
+import org.fulcrum.runtime.api.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**

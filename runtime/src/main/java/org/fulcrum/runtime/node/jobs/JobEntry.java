@@ -1,12 +1,11 @@
 package org.fulcrum.runtime.node.jobs;
 
-import java.util.Objects;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.fulcrum.runtime.move.job.Job;
-import java.util.stream.Stream;
-
+import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.move.job.Job;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A job whose home this node is or was. The names of the components are the keys of the stored format.
@@ -17,11 +16,25 @@ import java.util.OptionalInt;
  * @param changedMillis time at which the job reached this stage
  * @param orphans start times of the members whose parent is no member, by pid
  */
-record JobEntry(Job job, Stage stage, String boot, String successor, @Nullable Integer waitStatus, long changedMillis, Map<Integer, Long> orphans) {
-    enum Stage { RUNNING, LEFT, MERGED, ENDED, LOST }
+record JobEntry(
+        Job job,
+        Stage stage,
+        String boot,
+        String successor,
+        @Nullable Integer waitStatus,
+        long changedMillis,
+        Map<Integer, Long> orphans) {
+    enum Stage {
+        RUNNING,
+        LEFT,
+        MERGED,
+        ENDED,
+        LOST
+    }
 
     JobEntry {
-        Stream.of(job.id(), job.name(), job.command(), job.user(), stage, boot, successor).forEach(Objects::requireNonNull);
+        Stream.of(job.id(), job.name(), job.command(), job.user(), stage, boot, successor)
+                .forEach(Objects::requireNonNull);
         orphans = Map.copyOf(orphans);
     }
 
@@ -30,7 +43,14 @@ record JobEntry(Job job, Stage stage, String boot, String successor, @Nullable I
     }
 
     JobEntry closed(Stage last, String next, OptionalInt status) {
-        return new JobEntry(job, last, boot, next, status.isPresent() ? status.getAsInt() : null, System.currentTimeMillis(), Map.of());
+        return new JobEntry(
+                job,
+                last,
+                boot,
+                next,
+                status.isPresent() ? status.getAsInt() : null,
+                System.currentTimeMillis(),
+                Map.of());
     }
 
     boolean isRunning() {

@@ -1,19 +1,19 @@
 package org.fulcrum.runtime.node.jobs;
 
-import org.slf4j.LoggerFactory;
-import org.fulcrum.runtime.move.job.JobMoves;
-import org.fulcrum.runtime.api.MoveResult;
-import java.util.function.Consumer;
-import org.fulcrum.runtime.security.Caller;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.fulcrum.runtime.api.ClusterEvent;
-import java.util.HashMap;
-import org.fulcrum.runtime.log.LogEvent;
 import java.util.concurrent.TimeUnit;
-import org.fulcrum.runtime.node.archive.JobEvent;
-import org.slf4j.Logger;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.node.archive.JobEvent;
+import org.fulcrum.runtime.security.Caller;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes moves and losses of jobs to the log and to the archive, and counts them. Thread-safe. */
 public final class JobEvents {
@@ -60,21 +60,41 @@ public final class JobEvents {
         } else if (order.isDrain() && failedAtNanos.putIfAbsent(order.job().id() + " " + end.outcome(), now) != null) {
             return;
         } else {
-            LOG.warn(LogEvent.JOB_MOVE_FAILED, "move of job {} to {}: {}", order.job().id(), end.target(), end.text());
+            LOG.warn(
+                    LogEvent.JOB_MOVE_FAILED,
+                    "move of job {} to {}: {}",
+                    order.job().id(),
+                    end.target(),
+                    end.text());
         }
-        archive.accept(new JobEvent(order.job(), ClusterEvent.Kind.MOVE, result, end.target(), order.askedBy(), order.isDrain() ? "its node is drained" : "", end.text()));
+        archive.accept(new JobEvent(
+                order.job(),
+                ClusterEvent.Kind.MOVE,
+                result,
+                end.target(),
+                order.askedBy(),
+                order.isDrain() ? "its node is drained" : "",
+                end.text()));
     }
 
     synchronized void lost(Job job) {
         losses++;
         LOG.error(LogEvent.JOB_LOST, "job {} of {} has died with its machine or its keeper", job.id(), job.user());
-        archive.accept(new JobEvent(job, ClusterEvent.Kind.LOSS, ClusterEvent.Result.LOST, "", "", "", "died with its machine or its keeper"));
+        archive.accept(new JobEvent(
+                job,
+                ClusterEvent.Kind.LOSS,
+                ClusterEvent.Result.LOST,
+                "",
+                "",
+                "",
+                "died with its machine or its keeper"));
     }
 
     void resolved(JobMoves.OpenMove move, boolean resumes, Caller caller) {
         String text = "was in doubt; the frozen copy is " + (resumes ? "resumed" : "discarded");
         LOG.warn(LogEvent.JOB_RESOLVED, "job {} {} by {}", move.job().id(), text, caller);
-        archive.accept(new JobEvent(move.job(), ClusterEvent.Kind.MOVE, ClusterEvent.Result.DONE, "", caller.toString(), "", text));
+        archive.accept(new JobEvent(
+                move.job(), ClusterEvent.Kind.MOVE, ClusterEvent.Result.DONE, "", caller.toString(), "", text));
     }
 
     /** Returns the number of orders with this outcome since the start of the runtime. */

@@ -1,23 +1,22 @@
 package org.fulcrum.runtime.node.jobs;
 
-import org.fulcrum.runtime.move.job.JobMoves;
-import java.util.ArrayList;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import java.util.Locale;
-import org.fulcrum.runtime.linux.proc.WaitStatus;
-import java.util.List;
 import java.time.Instant;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.node.membership.Visibility;
-import org.fulcrum.runtime.move.process.ProcessStatus;
-import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-
+import java.util.function.Supplier;
 import org.fulcrum.runtime.linux.proc.CommandLine;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.WaitStatus;
+import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.move.process.ProcessStatus;
+import org.fulcrum.runtime.node.membership.Visibility;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the jobs that this node knows. Thread-safe.
@@ -29,16 +28,24 @@ record JobListing(String self, JobRegistry registry, JobMoves moves, Supplier<Li
     List<JobRow> rows(String id, Visibility view) {
         // An arriving job gets its entry before its move ends. So the moves are read first.
         Map<String, JobMoves.OpenMove> open = new HashMap<>();
-        moves.openMoves().stream().filter(move -> id.isEmpty() || id.equals(move.job().id())).forEach(move -> open.put(move.job().id(), move));
-        List<JobEntry> entries = id.isEmpty() ? registry.entries() : registry.entry(id).stream().toList();
-        Map<String, Set<Integer>> members = registry.members(entries.stream().filter(JobEntry::isRunning).map(JobEntry::job).toList());
+        moves.openMoves().stream()
+                .filter(move -> id.isEmpty() || id.equals(move.job().id()))
+                .forEach(move -> open.put(move.job().id(), move));
+        List<JobEntry> entries =
+                id.isEmpty() ? registry.entries() : registry.entry(id).stream().toList();
+        Map<String, Set<Integer>> members = registry.members(
+                entries.stream().filter(JobEntry::isRunning).map(JobEntry::job).toList());
         Map<Integer, ProcessStatus> away = new HashMap<>();
-        managed.get().stream().filter(process -> !process.node().equals(self)).forEach(process -> away.put(process.key().pid(), process));
+        managed.get().stream()
+                .filter(process -> !process.node().equals(self))
+                .forEach(process -> away.put(process.key().pid(), process));
         List<JobRow> rows = new ArrayList<>();
         for (JobEntry entry : entries) {
             Job job = entry.job();
             if (entry.isRunning()) {
-                List<JobRow.Member> processes = members.getOrDefault(job.id(), Set.of()).stream().map(pid -> member(pid, away.get(pid), view)).toList();
+                List<JobRow.Member> processes = members.getOrDefault(job.id(), Set.of()).stream()
+                        .map(pid -> member(pid, away.get(pid), view))
+                        .toList();
                 rows.add(living(job, Optional.ofNullable(open.remove(job.id())), processes, view));
             } else if (entry.stage() == JobEntry.Stage.LEFT || !open.containsKey(job.id())) {
                 rows.add(closed(entry, view));
@@ -51,20 +58,56 @@ record JobListing(String self, JobRegistry registry, JobMoves moves, Supplier<Li
 
     private JobRow.Member member(int pid, @Nullable ProcessStatus away, Visibility view) {
         String command = away == null ? CommandLine.of(pid) : away.command();
-        return new JobRow.Member(pid, ProcFs.parent(pid).orElse(0), away == null ? self : away.node(), view.command(ProcFs.realId(pid, "Uid").orElse(0), command));
+        return new JobRow.Member(
+                pid,
+                ProcFs.parent(pid).orElse(0),
+                away == null ? self : away.node(),
+                view.command(ProcFs.realId(pid, "Uid").orElse(0), command));
     }
 
     private JobRow living(Job job, Optional<JobMoves.OpenMove> move, List<JobRow.Member> processes, Visibility view) {
         Optional<String> doubt = move.flatMap(JobMoves.OpenMove::doubt);
-        String state = doubt.isPresent() ? JobRow.IN_DOUBT : move.isPresent() || registry.isClaimed(job.id()) ? JobRow.MOVING : JobRow.RUNNING;
-        return new JobRow(job.id(), name(job, view), state, self, job.user(), job.uid(), view.command(job.uid(), job.command()), job.epoch(), job.firstPid(), processes, time(job.startedMillis()), null, null, doubt.orElse(""), scratch(job));
+        String state = doubt.isPresent()
+                ? JobRow.IN_DOUBT
+                : move.isPresent() || registry.isClaimed(job.id()) ? JobRow.MOVING : JobRow.RUNNING;
+        return new JobRow(
+                job.id(),
+                name(job, view),
+                state,
+                self,
+                job.user(),
+                job.uid(),
+                view.command(job.uid(), job.command()),
+                job.epoch(),
+                job.firstPid(),
+                processes,
+                time(job.startedMillis()),
+                null,
+                null,
+                doubt.orElse(""),
+                scratch(job));
     }
 
     private JobRow closed(JobEntry entry, Visibility view) {
         Job job = entry.job();
         String command = view.command(job.uid(), job.command());
         if (entry.stage() == JobEntry.Stage.LEFT) {
-            return new JobRow(job.id(), name(job, view), JobRow.UNREACHABLE, entry.successor(), job.user(), job.uid(), command, job.epoch() + 1, 0, List.of(), time(job.startedMillis()), null, null, "its home " + entry.successor() + " does not answer", List.of());
+            return new JobRow(
+                    job.id(),
+                    name(job, view),
+                    JobRow.UNREACHABLE,
+                    entry.successor(),
+                    job.user(),
+                    job.uid(),
+                    command,
+                    job.epoch() + 1,
+                    0,
+                    List.of(),
+                    time(job.startedMillis()),
+                    null,
+                    null,
+                    "its home " + entry.successor() + " does not answer",
+                    List.of());
         }
         Integer raw = entry.waitStatus();
         String detail = switch (entry.stage()) {
@@ -72,7 +115,22 @@ record JobListing(String self, JobRegistry registry, JobMoves moves, Supplier<Li
             case MERGED -> "is now a part of job " + entry.successor();
             default -> raw == null ? "status unknown" : "";
         };
-        return new JobRow(job.id(), name(job, view), entry.stage().name().toLowerCase(Locale.ROOT), self, job.user(), job.uid(), command, job.epoch(), job.firstPid(), List.of(), time(job.startedMillis()), time(entry.changedMillis()), raw == null ? null : shellStatus(raw), detail, scratch(job));
+        return new JobRow(
+                job.id(),
+                name(job, view),
+                entry.stage().name().toLowerCase(Locale.ROOT),
+                self,
+                job.user(),
+                job.uid(),
+                command,
+                job.epoch(),
+                job.firstPid(),
+                List.of(),
+                time(job.startedMillis()),
+                time(entry.changedMillis()),
+                raw == null ? null : shellStatus(raw),
+                detail,
+                scratch(job));
     }
 
     /** A name can reveal as much as an argument. */

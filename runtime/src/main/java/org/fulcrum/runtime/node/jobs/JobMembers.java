@@ -1,30 +1,31 @@
 package org.fulcrum.runtime.node.jobs;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.ArrayList;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import java.util.LinkedHashSet;
-import java.util.Objects;
-import java.util.ArrayDeque;
-import java.util.HashSet;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Deque;
-import java.util.stream.Collectors;
-import java.util.List;
-import org.fulcrum.runtime.linux.proc.ExitWatch;
 import java.nio.file.Files;
-import org.fulcrum.runtime.move.job.Job;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.Map;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.linux.proc.ExitWatch;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.move.job.Job;
 
 /**
  * Finds the processes of jobs in /proc. Thread-safe.
  *
- * <p>The kernel gives an orphan to pid 1 or to another ancestor of the job. So only the children of these processes can be orphans of a job.
+ * <p>The kernel gives an orphan to pid 1 or to another ancestor of the job. So only the children of these processes can
+ * be orphans of a job.
  */
 final class JobMembers {
     /** Environment variable with the id of the job. */
@@ -49,8 +50,14 @@ final class JobMembers {
 
     /** Returns the present members by the id of their job. The first process of a job at its first home is first. */
     Map<String, Set<Integer>> of(List<Job> jobs) {
-        Map<String, List<Integer>> marked = markedOrphans(jobs.stream().filter(job -> job.keeperPid() == 0).toList());
-        return jobs.stream().collect(Collectors.toMap(Job::id, job -> job.keeperPid() == 0 ? atFirstHome(job, marked.getOrDefault(job.id(), List.of())) : belowKeeper(job)));
+        Map<String, List<Integer>> marked =
+                markedOrphans(jobs.stream().filter(job -> job.keeperPid() == 0).toList());
+        return jobs.stream()
+                .collect(Collectors.toMap(
+                        Job::id,
+                        job -> job.keeperPid() == 0
+                                ? atFirstHome(job, marked.getOrDefault(job.id(), List.of()))
+                                : belowKeeper(job)));
     }
 
     private Set<Integer> atFirstHome(Job job, List<Integer> marked) {
@@ -58,9 +65,12 @@ final class JobMembers {
         earlier.entrySet().removeIf(member -> !ExitWatch.runs(member.getKey(), member.getValue()));
         List<Integer> roots = new ArrayList<>(hasFirstProcess(job) ? List.of(job.firstPid()) : List.of());
         roots.addAll(earlier.keySet());
-        marked.stream().filter(pid -> ProcFs.realId(pid, "Uid").equals(Optional.of(job.uid()))).forEach(roots::add);
+        marked.stream()
+                .filter(pid -> ProcFs.realId(pid, "Uid").equals(Optional.of(job.uid())))
+                .forEach(roots::add);
         Set<Integer> members = withDescendants(roots);
-        members.forEach(pid -> earlier.computeIfAbsent(pid, _ -> ProcFs.startTime(pid).orElse(-1L)));
+        members.forEach(
+                pid -> earlier.computeIfAbsent(pid, _ -> ProcFs.startTime(pid).orElse(-1L)));
         return members;
     }
 
@@ -85,7 +95,10 @@ final class JobMembers {
     private static Map<String, List<Integer>> markedOrphans(List<Job> jobs) {
         Set<Integer> firstPids = jobs.stream().map(Job::firstPid).collect(Collectors.toSet());
         Set<Integer> reapers = new HashSet<>(jobs.isEmpty() ? Set.of() : Set.of(1));
-        firstPids.stream().flatMap(pid -> ProcFs.parent(pid).stream()).distinct().forEach(parent -> reapers.addAll(withAncestors(parent)));
+        firstPids.stream()
+                .flatMap(pid -> ProcFs.parent(pid).stream())
+                .distinct()
+                .forEach(parent -> reapers.addAll(withAncestors(parent)));
         long oldestTicks = jobs.stream().mapToLong(Job::firstStartTicks).min().orElse(0);
         // The kernel may skip a child in its list while a sibling ends. So each list is read twice.
         return Stream.concat(reapers.stream(), reapers.stream())
@@ -108,8 +121,10 @@ final class JobMembers {
         Set<String> marks = line.stream().map(JobMembers::markOf).collect(Collectors.toSet());
         for (Job job : jobs) {
             boolean isBelow = line.contains(job.firstPid()) || line.contains(job.keeperPid());
-            boolean mayBeOrphan = marks.contains(job.id()) || line.stream().anyMatch(known.getOrDefault(job.id(), Map.of())::containsKey);
-            if ((isBelow || (mayBeOrphan && of(job).contains(pid))) && ExitWatch.runs(job.firstPid(), job.firstStartTicks())) {
+            boolean mayBeOrphan = marks.contains(job.id())
+                    || line.stream().anyMatch(known.getOrDefault(job.id(), Map.of())::containsKey);
+            if ((isBelow || (mayBeOrphan && of(job).contains(pid)))
+                    && ExitWatch.runs(job.firstPid(), job.firstStartTicks())) {
                 return Optional.of(job);
             }
         }
@@ -120,7 +135,9 @@ final class JobMembers {
     Map<Integer, Long> orphans(Job job) {
         Map<Integer, Long> members = known.getOrDefault(job.id(), Map.of());
         Map<Integer, Long> orphans = new HashMap<>(members);
-        orphans.keySet().removeIf(pid -> pid == job.firstPid() || ProcFs.parent(pid).map(members::containsKey).orElse(true));
+        orphans.keySet()
+                .removeIf(pid -> pid == job.firstPid()
+                        || ProcFs.parent(pid).map(members::containsKey).orElse(true));
         return orphans;
     }
 
@@ -129,7 +146,8 @@ final class JobMembers {
     }
 
     private static List<Integer> withAncestors(int pid) {
-        return Stream.iterate(pid, next -> next > 0, next -> ProcFs.parent(next).orElse(0)).toList();
+        return Stream.iterate(pid, next -> next > 0, next -> ProcFs.parent(next).orElse(0))
+                .toList();
     }
 
     static Set<Integer> withDescendants(List<Integer> roots) {

@@ -1,21 +1,21 @@
 package org.fulcrum.runtime.node.jobs;
 
-import org.fulcrum.runtime.move.job.JobMoves;
 import java.util.ArrayList;
 import java.util.HashSet;
-import org.fulcrum.runtime.move.rules.Finding;
-import java.util.function.Consumer;
-import org.fulcrum.runtime.api.OperatorException;
 import java.util.List;
-import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.move.rules.Reservation;
-import org.fulcrum.runtime.log.Failures;
-import org.fulcrum.runtime.move.job.Job;
-import java.util.stream.Stream;
-import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.Reason;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.move.rules.Reservation;
 
 /**
  * Moves jobs of this node to a named node or to the best node. Thread-safe.
@@ -26,8 +26,10 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
     static final String BEST = "best";
 
     private static final int MAX_TARGETS = 8;
-    private static final Reason NO_NODE = Reason.blocker("no-node", "no other node of this site accepts jobs now; see `fulcrum nodes`");
-    private static final Set<String> TARGET_CODES = Set.of("job-refused", "job-target", "job-local-file", "unreachable");
+    private static final Reason NO_NODE =
+            Reason.blocker("no-node", "no other node of this site accepts jobs now; see `fulcrum nodes`");
+    private static final Set<String> TARGET_CODES =
+            Set.of("job-refused", "job-target", "job-local-file", "unreachable");
 
     /** An order to move a job. {@code to} is a node or {@link #BEST}. */
     record Order(Job job, String to, JobMoves.Options options, String askedBy, boolean isDrain) {}
@@ -60,15 +62,22 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
 
     MoveResult move(Order order) throws OperatorException {
         if (!registry.claim(order.job)) {
-            return new MoveResult.Refused(List.of(Reason.blocker("job-busy", "job " + order.job.id() + " is already moving; try again later")));
+            return new MoveResult.Refused(List.of(
+                    Reason.blocker("job-busy", "job " + order.job.id() + " is already moving; try again later")));
         }
         List<String> tried = new ArrayList<>();
         try {
-            MoveResult result = order.to.equals(BEST) ? moveToBest(order, tried) : moves.move(order.job, order.to, order.options);
-            listener.accept(new EndedOrder(order, tried.isEmpty() ? order.to : tried.getLast(), JobEvents.outcome(result), result.describe()));
+            MoveResult result =
+                    order.to.equals(BEST) ? moveToBest(order, tried) : moves.move(order.job, order.to, order.options);
+            listener.accept(new EndedOrder(
+                    order, tried.isEmpty() ? order.to : tried.getLast(), JobEvents.outcome(result), result.describe()));
             return result;
         } catch (OperatorException failed) {
-            listener.accept(new EndedOrder(order, tried.isEmpty() ? order.to : tried.getLast(), failed.code().equals("in-doubt") ? "in_doubt" : "refused", Failures.describe(failed)));
+            listener.accept(new EndedOrder(
+                    order,
+                    tried.isEmpty() ? order.to : tried.getLast(),
+                    failed.code().equals("in-doubt") ? "in_doubt" : "refused",
+                    Failures.describe(failed)));
             throw failed;
         } finally {
             registry.release(order.job);
@@ -102,8 +111,12 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
     }
 
     private static boolean dependOnTarget(List<Reason> reasons) {
-        return reasons.stream().filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
-                .allMatch(reason -> TARGET_CODES.contains(reason.code()) || Stream.of(Finding.values()).anyMatch(finding -> finding.code().equals(reason.code()) && !Reservation.dependsOnlyOnProcess(reason)));
+        return reasons.stream()
+                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                .allMatch(reason -> TARGET_CODES.contains(reason.code())
+                        || Stream.of(Finding.values())
+                                .anyMatch(finding -> finding.code().equals(reason.code())
+                                        && !Reservation.dependsOnlyOnProcess(reason)));
     }
 
     /** Returns whether the cause of a failure usually ends within moments. */
@@ -113,6 +126,9 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
             case MoveResult.RolledBack back -> List.of(back.reason());
             default -> List.of();
         };
-        return reasons.stream().filter(reason -> reason.severity() == Reason.Severity.BLOCKER).allMatch(reason -> Set.of("job-busy", "not-now", NO_NODE.code()).contains(reason.code()));
+        return reasons.stream()
+                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                .allMatch(
+                        reason -> Set.of("job-busy", "not-now", NO_NODE.code()).contains(reason.code()));
     }
 }

@@ -1,22 +1,22 @@
 package org.fulcrum.runtime.node.jobs;
 
-import org.fulcrum.runtime.security.Role;
-import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.move.job.JobMoves;
 import java.util.ArrayList;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.security.Caller;
-import org.fulcrum.runtime.api.OperatorException;
-import java.util.List;
-import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.linux.proc.Privileges;
-import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.linux.proc.Signals;
-import org.fulcrum.runtime.api.Reason;
-import java.util.Optional;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.linux.proc.Privileges;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Role;
 
 /** Carries out the orders of people for single jobs of this node, after checking their rights. Thread-safe. */
 record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mover, JobEvents events, SiteJobs site) {
@@ -30,12 +30,14 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         if (!target(request).equals(JobMover.BEST)) {
             return moves.explain(job, Optional.of(request.text()), options(request));
         }
-        JobMover.Preview best = mover.explainBest(job, options(request), mover.targets().preview());
+        JobMover.Preview best =
+                mover.explainBest(job, options(request), mover.targets().preview());
         List<Reason> reasons = new ArrayList<>(best.verdict().reasons());
         if (best.verdict().possible()) {
             reasons.add(Reason.note("best", best.target() + " is the best other node"));
         }
-        return Verdict.of(reasons, best.verdict().estimatedBytes(), best.verdict().estimatedPauseMillis());
+        return Verdict.of(
+                reasons, best.verdict().estimatedBytes(), best.verdict().estimatedPauseMillis());
     }
 
     MoveResult migrate(JobRequest request, Caller caller) throws OperatorException {
@@ -43,7 +45,9 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         return mover.move(new JobMover.Order(job, target(request), options(request), caller.toString(), false));
     }
 
-    /** Signals each member that the job's user could signal; for an administrator, all members. Returns their number. */
+    /**
+     * Signals each member that the job's user could signal; for an administrator, all members. Returns their number.
+     */
     int kill(JobRequest request, Caller caller) throws OperatorException {
         Job job = controlledJob(request, caller);
         if (request.number() < 0 || request.number() > MAX_SIGNAL) {
@@ -56,8 +60,11 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         try {
             int count = 0;
             // The first process is first, so that a script does not continue after the death of its child.
-            for (int pid : registry.members(job).stream().sorted(Comparator.comparing(member -> member != job.firstPid())).toList()) {
-                boolean allowed = caller.role() == Role.ADMIN || ProcFs.realId(pid, "Uid").equals(Optional.of(job.uid()));
+            for (int pid : registry.members(job).stream()
+                    .sorted(Comparator.comparing(member -> member != job.firstPid()))
+                    .toList()) {
+                boolean allowed =
+                        caller.role() == Role.ADMIN || ProcFs.realId(pid, "Uid").equals(Optional.of(job.uid()));
                 count += allowed && Signals.send(pid, request.number()) == 0 ? 1 : 0;
             }
             return count;
@@ -75,15 +82,25 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
     }
 
     private Optional<JobMoves.OpenMove> openMove(String id) {
-        return moves.openMoves().stream().filter(move -> move.job().id().equals(id)).findFirst();
+        return moves.openMoves().stream()
+                .filter(move -> move.job().id().equals(id))
+                .findFirst();
     }
 
     private Job controlledJob(JobRequest request, Caller caller) throws OperatorException {
-        Job job = registry.entry(request.job()).filter(JobEntry::isRunning).map(JobEntry::job).filter(found -> found.firstPid() == request.pid())
-                .orElseThrow(() -> new OperatorException("job-busy", "job " + request.job() + " has just moved or ended; try again"));
+        Job job = registry.entry(request.job())
+                .filter(JobEntry::isRunning)
+                .map(JobEntry::job)
+                .filter(found -> found.firstPid() == request.pid())
+                .orElseThrow(() -> new OperatorException(
+                        "job-busy", "job " + request.job() + " has just moved or ended; try again"));
         caller.requireControlOf(new ProcessKey(self, job.firstPid()), job.uid());
-        if (request.kind() != JobRequest.Kind.KILL && caller.role() != Role.ADMIN && registry.members(job).stream().anyMatch(pid -> Privileges.exceedOwner(pid, job.uid()))) {
-            throw new OperatorException("privileged", "a process of job " + job.id() + " has more rights than its user; ask an administrator");
+        if (request.kind() != JobRequest.Kind.KILL
+                && caller.role() != Role.ADMIN
+                && registry.members(job).stream().anyMatch(pid -> Privileges.exceedOwner(pid, job.uid()))) {
+            throw new OperatorException(
+                    "privileged",
+                    "a process of job " + job.id() + " has more rights than its user; ask an administrator");
         }
         return job;
     }
@@ -93,8 +110,10 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         if (to.equals(self) || to.equals("home")) {
             throw new OperatorException("there-already", self + " is already the home of job " + request.job());
         }
-        if (!to.equals(JobMover.BEST) && site.nodes().stream().noneMatch(row -> row.name().equals(to))) {
-            throw new OperatorException("unknown-node", to + " is no node of this site with release 0.2 or later; see `fulcrum nodes`");
+        if (!to.equals(JobMover.BEST)
+                && site.nodes().stream().noneMatch(row -> row.name().equals(to))) {
+            throw new OperatorException(
+                    "unknown-node", to + " is no node of this site with release 0.2 or later; see `fulcrum nodes`");
         }
         return to;
     }

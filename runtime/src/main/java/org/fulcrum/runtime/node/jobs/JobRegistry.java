@@ -1,33 +1,35 @@
 package org.fulcrum.runtime.node.jobs;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.LoggerFactory;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.api.OperatorException;
-import java.util.function.IntFunction;
-import java.security.SecureRandom;
-import org.fulcrum.runtime.move.job.Job;
-import java.util.Optional;
-import org.fulcrum.runtime.log.LogEvent;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ConcurrentHashMap;
-import org.fulcrum.runtime.move.job.JobMoves;
-import java.util.LinkedHashSet;
-import org.fulcrum.runtime.move.process.ManagedProcesses;
 import java.nio.file.Path;
-import java.util.function.Consumer;
+import java.security.SecureRandom;
+import java.util.LinkedHashSet;
 import java.util.List;
-import org.fulcrum.runtime.linux.proc.ExitWatch;
-import org.slf4j.Logger;
-import java.util.concurrent.locks.LockSupport;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import java.util.Map;
-import org.fulcrum.runtime.linux.sys.Clocks;
-import java.util.Set;
-
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.linux.proc.ExitWatch;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The jobs of this node, from their start or arrival to their end or departure. Thread-safe. Never calls {@link JobMoves} while holding its lock. */
+/**
+ * The jobs of this node, from their start or arrival to their end or departure. Thread-safe. Never calls
+ * {@link JobMoves} while holding its lock.
+ */
 final class JobRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobRegistry.class);
     private static final String ID_LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
@@ -55,12 +57,15 @@ final class JobRegistry implements AutoCloseable {
         this.boot = boot;
         this.onLoss = onLoss;
         inherited = table.all().stream().filter(JobEntry::isRunning).toList();
-        inherited.stream().filter(entry -> entry.boot().equals(boot)).forEach(entry -> members.track(entry.job().id(), entry.orphans()));
+        inherited.stream()
+                .filter(entry -> entry.boot().equals(boot))
+                .forEach(entry -> members.track(entry.job().id(), entry.orphans()));
     }
 
     /** Identifies this boot of the machine or of the container. */
     static String currentBoot() {
-        return KernelFiles.read(Path.of("/proc/sys/kernel/random/boot_id")).strip() + "/" + ProcFs.startTime(1).orElse(0L);
+        return KernelFiles.read(Path.of("/proc/sys/kernel/random/boot_id")).strip() + "/"
+                + ProcFs.startTime(1).orElse(0L);
     }
 
     /** Takes over the jobs of the previous runtime, and starts to watch all jobs. */
@@ -75,7 +80,10 @@ final class JobRegistry implements AutoCloseable {
         Thread.ofPlatform().daemon().name("jobs").start(this::run);
     }
 
-    /** Returns the job of a process. If the process has no job, it becomes the first process of a new job. Jobs among its descendants become a part of the new job. */
+    /**
+     * Returns the job of a process. If the process has no job, it becomes the first process of a new job. Jobs among
+     * its descendants become a part of the new job.
+     */
     Job findOrCreate(int pid, String name, String command, IntFunction<String> userNames) throws OperatorException {
         Optional<Job> existing = jobOf(pid);
         if (existing.isPresent()) {
@@ -84,14 +92,32 @@ final class JobRegistry implements AutoCloseable {
         long startTicks = ProcFs.startTime(pid).orElseThrow(() -> ManagedProcesses.unknownProcess(pid));
         int uid = ProcFs.realId(pid, "Uid").orElseThrow(() -> ManagedProcesses.unknownProcess(pid));
         Set<Integer> tree = JobMembers.withDescendants(List.of(pid));
-        List<Job> inner = running().stream().filter(job -> job.firstPid() != pid && tree.contains(job.firstPid())).toList();
-        if (tree.contains((int) ProcessHandle.current().pid()) || tree.stream().anyMatch(moves::owns)
+        List<Job> inner = running().stream()
+                .filter(job -> job.firstPid() != pid && tree.contains(job.firstPid()))
+                .toList();
+        if (tree.contains((int) ProcessHandle.current().pid())
+                || tree.stream().anyMatch(moves::owns)
                 || !ProcFs.realId(pid, "Tgid").equals(Optional.of(pid))
                 || inner.stream().anyMatch(job -> job.keeperPid() != 0 || job.uid() != uid || isClaimed(job.id()))) {
-            throw new OperatorException("not-manageable", "process " + pid + " cannot become a job: it is a thread, or its tree contains the runtime," + " a moved job or a job of another user; adopt its children instead");
+            throw new OperatorException(
+                    "not-manageable",
+                    "process " + pid + " cannot become a job: it is a thread, or its tree contains the runtime,"
+                            + " a moved job or a job of another user; adopt its children instead");
         }
         long ageMillis = Clocks.now().boot() / 1_000_000 - startTicks * 1000 / ProcFs.TICKS_PER_SECOND;
-        return add(new Job(newId(), name, command, uid, userNames.apply(uid), System.currentTimeMillis() - ageMillis, 1, pid, startTicks, 0), inner);
+        return add(
+                new Job(
+                        newId(),
+                        name,
+                        command,
+                        uid,
+                        userNames.apply(uid),
+                        System.currentTimeMillis() - ageMillis,
+                        1,
+                        pid,
+                        startTicks,
+                        0),
+                inner);
     }
 
     private Job add(Job job, List<Job> inner) {
@@ -106,7 +132,9 @@ final class JobRegistry implements AutoCloseable {
             table.put(JobEntry.running(job, boot, Map.of()));
             for (Job part : inner) {
                 members.track(job.id(), members.forget(part.id()));
-                runningEntry(part).ifPresent(entry -> table.put(entry.closed(JobEntry.Stage.MERGED, job.id(), OptionalInt.empty())));
+                runningEntry(part)
+                        .ifPresent(
+                                entry -> table.put(entry.closed(JobEntry.Stage.MERGED, job.id(), OptionalInt.empty())));
             }
         }
         watch(job);
@@ -125,18 +153,24 @@ final class JobRegistry implements AutoCloseable {
 
     void arrived(Job job) {
         synchronized (this) {
-            if (table.get(job.id()).filter(entry -> entry.job().epoch() >= job.epoch()).isPresent()) {
+            if (table.get(job.id())
+                    .filter(entry -> entry.job().epoch() >= job.epoch())
+                    .isPresent()) {
                 return;
             }
             table.put(JobEntry.running(job, boot, Map.of()));
         }
-        watch(job); // no wait for the disk: the record of the move lets the next runtime repeat this call
+        watch(job);
+        Thread.startVirtualThread(table::sync); // the job is still frozen, and must not wait for the disk
         LOG.info(LogEvent.JOB_ARRIVED, "job {} of {} now has its home on this node", job.id(), job.user());
     }
 
     void left(Job job, String newHome) {
         synchronized (this) {
-            if (table.get(job.id()).filter(entry -> entry.job().epoch() > job.epoch() || (entry.job().epoch() == job.epoch() && entry.stage() == JobEntry.Stage.LEFT)).isPresent()) {
+            if (table.get(job.id())
+                    .filter(entry -> entry.job().epoch() > job.epoch()
+                            || (entry.job().epoch() == job.epoch() && entry.stage() == JobEntry.Stage.LEFT))
+                    .isPresent()) {
                 return;
             }
             table.put(JobEntry.running(job, boot, Map.of()).closed(JobEntry.Stage.LEFT, newHome, OptionalInt.empty()));
@@ -173,14 +207,18 @@ final class JobRegistry implements AutoCloseable {
     /** The keeper stores the status while the first process is a zombie. Waits at most 30 s for that. */
     private OptionalInt keeperStatus(Job job, boolean rebooted) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!rebooted && moves.waitStatus(job).isEmpty() && ProcFs.startTime(job.firstPid()).equals(Optional.of(job.firstStartTicks())) && System.nanoTime() - deadline < 0) {
+        while (!rebooted
+                && moves.waitStatus(job).isEmpty()
+                && ProcFs.startTime(job.firstPid()).equals(Optional.of(job.firstStartTicks()))
+                && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(5_000_000);
         }
         return moves.waitStatus(job);
     }
 
     private Optional<JobEntry> runningEntry(Job job) {
-        return table.get(job.id()).filter(entry -> entry.isRunning() && entry.job().epoch() == job.epoch());
+        return table.get(job.id())
+                .filter(entry -> entry.isRunning() && entry.job().epoch() == job.epoch());
     }
 
     private void run() {
@@ -192,7 +230,11 @@ final class JobRegistry implements AutoCloseable {
                     long startNanos = System.nanoTime();
                     if (!closed && startNanos - searchNanos >= 0) {
                         storeOrphans();
-                        searchNanos = startNanos + Math.clamp(SLEEP_PER_WORK * (System.nanoTime() - startNanos), POLL_MILLIS * 1_000_000L, TimeUnit.SECONDS.toNanos(10));
+                        searchNanos = startNanos
+                                + Math.clamp(
+                                        SLEEP_PER_WORK * (System.nanoTime() - startNanos),
+                                        POLL_MILLIS * 1_000_000L,
+                                        TimeUnit.SECONDS.toNanos(10));
                         if (unsynced.getAndSet(false)) {
                             table.sync();
                         }
@@ -212,7 +254,9 @@ final class JobRegistry implements AutoCloseable {
         for (Job job : jobs) {
             Map<Integer, Long> orphans = members.orphans(job);
             synchronized (this) {
-                if (runningEntry(job).filter(entry -> !entry.orphans().equals(orphans)).isPresent()) {
+                if (runningEntry(job)
+                        .filter(entry -> !entry.orphans().equals(orphans))
+                        .isPresent()) {
                     table.put(JobEntry.running(job, boot, orphans));
                     unsynced.set(true);
                 }
@@ -236,11 +280,20 @@ final class JobRegistry implements AutoCloseable {
         return members.jobOf(pid, running());
     }
 
-    /** Returns the id of the job for a member or a stub. If no other process has the pid now, a former first process counts too. */
+    /**
+     * Returns the id of the job for a member or a stub. If no other process has the pid now, a former first process
+     * counts too.
+     */
     Optional<String> identify(int pid) {
         Optional<Long> start = ProcFs.startTime(pid);
-        return moves.jobOfStub(pid).or(() -> jobOf(pid).map(Job::id)).or(() -> entries().reversed().stream().map(JobEntry::job)
-                .filter(job -> job.firstPid() == pid && start.orElse(job.firstStartTicks()) == job.firstStartTicks()).map(Job::id).findFirst());
+        return moves.jobOfStub(pid)
+                .or(() -> jobOf(pid).map(Job::id))
+                .or(() -> entries().reversed().stream()
+                        .map(JobEntry::job)
+                        .filter(job ->
+                                job.firstPid() == pid && start.orElse(job.firstStartTicks()) == job.firstStartTicks())
+                        .map(Job::id)
+                        .findFirst());
     }
 
     List<Job> running() {

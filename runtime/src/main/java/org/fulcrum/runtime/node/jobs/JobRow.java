@@ -4,19 +4,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job as one node reports it. The names of the components are the keys of {@code fulcrum jobs --json}, which docs/jobs.md explains.
+ * A job as one node reports it. The names of the components are the keys of {@code fulcrum jobs --json}, which
+ * docs/job-commands.md explains.
  *
  * @param home the home node; for a job in doubt, the node with the frozen copy
  * @param pid the first process on the home node, or 0
  * @param status exit status as a shell reports it, if the job has ended and its status is known
  * @param detail explains the state; may be empty
  */
-public record JobRow(String id, String name, String state, String home, String user, int uid, String command, long epoch, int pid, List<Member> processes, String started, @Nullable String ended, @Nullable Integer status, String detail, List<String> scratchDirectories) {
+public record JobRow(
+        String id,
+        String name,
+        String state,
+        String home,
+        String user,
+        int uid,
+        String command,
+        long epoch,
+        int pid,
+        List<Member> processes,
+        String started,
+        @Nullable String ended,
+        @Nullable Integer status,
+        String detail,
+        List<String> scratchDirectories) {
     public static final String RUNNING = "running";
     public static final String MOVING = "moving";
     public static final String IN_DOUBT = "in-doubt";
     public static final String ENDED = "ended";
-    
 
     /** Only a former home has answered. */
     public static final String UNREACHABLE = "unreachable";
@@ -27,6 +42,4 @@ public record JobRow(String id, String name, String state, String home, String u
      * @param node the node on which the process runs
      */
     public record Member(int pid, int parent, String node, String command) {}
-
-    
 }

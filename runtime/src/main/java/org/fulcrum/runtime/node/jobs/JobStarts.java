@@ -1,19 +1,18 @@
 package org.fulcrum.runtime.node.jobs;
 
-import org.slf4j.LoggerFactory;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import java.io.IOException;
-import org.fulcrum.runtime.api.OperatorException;
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
-import java.util.function.IntFunction;
-import org.slf4j.Logger;
-import org.fulcrum.runtime.move.job.Job;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
-
+import java.util.function.IntFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.linux.proc.CommandLine;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.move.job.Job;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives jobs to the processes that become managed. Thread-safe. */
 public final class JobStarts {
@@ -32,12 +31,25 @@ public final class JobStarts {
         this.userNames = userNames;
     }
 
-    /** Finds or creates the job of a {@code fulcrum-run}, and returns the variable for its environment. The job of an MPI rank begins at its {@code mpirun}. Empty if the process cannot become a job. */
+    /**
+     * Finds or creates the job of a {@code fulcrum-run}, and returns the variable for its environment. The job of an
+     * MPI rank begins at its {@code mpirun}. Empty if the process cannot become a job.
+     */
     public Optional<String> launched(int pid, String name) {
-        Optional<Integer> starter = ProcFs.parent(pid).filter(parent -> MPI_STARTER.matcher(ProcFs.executable(parent).orElse("")).matches() && ProcFs.realId(parent, "Uid").equals(ProcFs.realId(pid, "Uid")));
+        Optional<Integer> starter = ProcFs.parent(pid)
+                .filter(parent -> MPI_STARTER
+                                .matcher(ProcFs.executable(parent).orElse(""))
+                                .matches()
+                        && ProcFs.realId(parent, "Uid").equals(ProcFs.realId(pid, "Uid")));
         try {
-            String command = starter.isPresent() ? CommandLine.of(starter.get()) : program(new String(ProcFs.bytes(pid, "cmdline"), StandardCharsets.UTF_8));
-            Job job = registry.findOrCreate(starter.orElse(pid), shortened(name, MAX_NAME_CHARS), shortened(command, MAX_COMMAND_CHARS), userNames);
+            String command = starter.isPresent()
+                    ? CommandLine.of(starter.get())
+                    : program(new String(ProcFs.bytes(pid, "cmdline"), StandardCharsets.UTF_8));
+            Job job = registry.findOrCreate(
+                    starter.orElse(pid),
+                    shortened(name, MAX_NAME_CHARS),
+                    shortened(command, MAX_COMMAND_CHARS),
+                    userNames);
             return Optional.of(JobMembers.VARIABLE + "=" + job.id());
         } catch (OperatorException | IOException failed) {
             LOG.debug("process {} runs without a job: {}", pid, failed.getMessage());
@@ -62,7 +74,10 @@ public final class JobStarts {
     /** Also replaces control codes, and halves of surrogate pairs, which no file can store. */
     private static String shortened(String text, int maxChars) {
         StringBuilder clean = new StringBuilder();
-        text.codePoints().limit(maxChars).forEach(c -> clean.appendCodePoint(Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE ? ' ' : c));
+        text.codePoints()
+                .limit(maxChars)
+                .forEach(c -> clean.appendCodePoint(
+                        Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE ? ' ' : c));
         return clean.toString();
     }
 
@@ -75,6 +90,7 @@ public final class JobStarts {
 
     /** Returns whether a process belongs to a moved job, and has the given pid within that job. */
     public boolean hasInnerPid(int pid, int innerPid) {
-        return ProcFs.status(pid, "NSpid").orElse("").endsWith("\t" + innerPid) && registry.jobOf(pid).filter(job -> job.keeperPid() != 0).isPresent();
+        return ProcFs.status(pid, "NSpid").orElse("").endsWith("\t" + innerPid)
+                && registry.jobOf(pid).filter(job -> job.keeperPid() != 0).isPresent();
     }
 }

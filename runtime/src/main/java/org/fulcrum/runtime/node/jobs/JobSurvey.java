@@ -1,11 +1,11 @@
 package org.fulcrum.runtime.node.jobs;
 
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.Set;
-import java.util.Comparator;
 
 /**
  * The answers of the nodes of a site about jobs.
@@ -16,7 +16,8 @@ import java.util.Comparator;
  */
 public record JobSurvey(List<JobRow> rows, Set<String> answered, List<String> silent) {
     /** The target of a move in progress is not the home yet, so its report counts least. */
-    private static final Comparator<JobRow> PRECEDENCE = Comparator.comparing((JobRow row) -> !row.state().equals(JobRow.MOVING) || !row.processes().isEmpty())
+    private static final Comparator<JobRow> PRECEDENCE = Comparator.comparing((JobRow row) ->
+                    !row.state().equals(JobRow.MOVING) || !row.processes().isEmpty())
             .thenComparingLong(JobRow::epoch)
             .thenComparing(row -> !row.state().equals(JobRow.UNREACHABLE))
             .thenComparing(row -> row.state().equals(JobRow.IN_DOUBT));
@@ -25,11 +26,16 @@ public record JobSurvey(List<JobRow> rows, Set<String> answered, List<String> si
     List<JobRow> latest() {
         Map<String, JobRow> byId = new HashMap<>();
         rows.forEach(row -> byId.merge(row.id(), row, (a, b) -> PRECEDENCE.compare(a, b) >= 0 ? a : b));
-        return byId.values().stream().sorted(Comparator.comparing((JobRow row) -> Instant.parse(row.started())).thenComparing(JobRow::id)).toList();
+        return byId.values().stream()
+                .sorted(Comparator.comparing((JobRow row) -> Instant.parse(row.started()))
+                        .thenComparing(JobRow::id))
+                .toList();
     }
 
     /** Returns the latest reports, without the jobs that their last home has forgotten. */
     public List<JobRow> jobs() {
-        return latest().stream().filter(row -> !row.state().equals(JobRow.UNREACHABLE) || !answered.contains(row.home())).toList();
+        return latest().stream()
+                .filter(row -> !row.state().equals(JobRow.UNREACHABLE) || !answered.contains(row.home()))
+                .toList();
     }
 }

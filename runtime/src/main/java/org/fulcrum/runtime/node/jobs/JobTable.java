@@ -1,28 +1,32 @@
 package org.fulcrum.runtime.node.jobs;
 
-import java.util.LinkedHashMap;
-import org.slf4j.LoggerFactory;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.nio.file.Files;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.StandardCopyOption;
-import org.slf4j.Logger;
-import org.fulcrum.runtime.move.job.Job;
-import java.util.stream.Stream;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
-import java.nio.file.StandardOpenOption;
-import java.util.Map;
 import java.nio.channels.FileChannel;
-import org.fulcrum.runtime.log.LogEvent;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.job.Job;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The entries of a node's jobs, and their file. Each change appends one line, and the last line of a job counts. Thread-safe. */
+/**
+ * The entries of a node's jobs, and their file. Each change appends one line, and the last line of a job counts.
+ * Thread-safe.
+ */
 final class JobTable {
     /** Max number of stored jobs that no longer run here. */
     static final int MAX_CLOSED = 1000;
+
     static final Duration MAX_AGE = Duration.ofDays(7);
 
     private static final Logger LOG = LoggerFactory.getLogger(JobTable.class);
@@ -50,9 +54,12 @@ final class JobTable {
     }
 
     private void read() throws IOException {
-        List<String> lines = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+        List<String> lines = new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                .lines()
+                .toList();
         if (lines.isEmpty() || !lines.getFirst().equals(FORMAT)) {
-            Path saved = Files.move(file, file.resolveSibling("job-list.unreadable"), StandardCopyOption.REPLACE_EXISTING);
+            Path saved =
+                    Files.move(file, file.resolveSibling("job-list.unreadable"), StandardCopyOption.REPLACE_EXISTING);
             throw new IOException("its format is unknown; the file is now " + saved);
         }
         for (String line : lines.subList(1, lines.size())) {
@@ -75,7 +82,8 @@ final class JobTable {
 
     synchronized List<JobEntry> all() {
         expire();
-        return Stream.concat(closed.values().stream(), running.values().stream()).toList();
+        return Stream.concat(closed.values().stream(), running.values().stream())
+                .toList();
     }
 
     /** Stores an entry. Does not wait for the disk. */
@@ -124,7 +132,10 @@ final class JobTable {
             Path directory = Files.createDirectories(file.resolveSibling(""));
             Files.deleteIfExists(draft);
             Files.createFile(draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            Files.write(draft, Stream.concat(Stream.of(FORMAT), all().stream().map(JobJson.GSON::toJson)).toList());
+            Files.write(
+                    draft,
+                    Stream.concat(Stream.of(FORMAT), all().stream().map(JobJson.GSON::toJson))
+                            .toList());
             force(draft);
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
             force(directory);
@@ -143,7 +154,8 @@ final class JobTable {
 
     private synchronized void markIncomplete(IOException cause) {
         if (!incomplete) {
-            LOG.error(LogEvent.FILE_ERROR, "cannot write {}, so a restart would forget jobs: {}", file, cause.toString());
+            LOG.error(
+                    LogEvent.FILE_ERROR, "cannot write {}, so a restart would forget jobs: {}", file, cause.toString());
         }
         incomplete = true;
     }

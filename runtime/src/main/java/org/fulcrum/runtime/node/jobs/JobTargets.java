@@ -1,17 +1,20 @@
 package org.fulcrum.runtime.node.jobs;
-import java.util.function.ToLongFunction;
 
-import org.fulcrum.runtime.platform.NodeReading;
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.HashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.Set;
-import java.util.Comparator;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.fulcrum.runtime.platform.NodeReading;
 
-/** Chooses new homes. A job counts as load of its target until the reports of the target can include the job. Thread-safe. */
+/**
+ * Chooses new homes. A job counts as load of its target until the reports of the target can include the job.
+ * Thread-safe.
+ */
 final class JobTargets {
     private static final long COUNTED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -36,10 +39,14 @@ final class JobTargets {
     synchronized Optional<String> choose(String jobId, JobSize size, Set<String> excluded) {
         long now = System.nanoTime();
         assignments.values().removeIf(assignment -> now - assignment.atNanos > COUNTED_NANOS);
-        Optional<String> best = candidates.get().stream().filter(node -> !excluded.contains(node.name))
+        Optional<String> best = candidates.get().stream()
+                .filter(node -> !excluded.contains(node.name))
                 .min(Comparator.comparing(Candidate::isSilent)
-                        .thenComparing(node -> node.reading.memoryAvailableBytes() < size.bytes() + assigned(node, JobSize::bytes))
-                        .thenComparingDouble(node -> (node.reading.demand() + size.demand() + assigned(node, JobSize::demand)) / capacity(node.reading))
+                        .thenComparing(node ->
+                                node.reading.memoryAvailableBytes() < size.bytes() + assigned(node, JobSize::bytes))
+                        .thenComparingDouble(
+                                node -> (node.reading.demand() + size.demand() + assigned(node, JobSize::demand))
+                                        / capacity(node.reading))
                         .thenComparing(Candidate::name))
                 .map(Candidate::name);
         best.ifPresent(node -> assignments.put(jobId, new Assignment(node, size, now)));
@@ -51,7 +58,11 @@ final class JobTargets {
     }
 
     private long assigned(Candidate node, ToLongFunction<JobSize> part) {
-        return assignments.values().stream().filter(assignment -> assignment.node.equals(node.name)).map(Assignment::size).mapToLong(part).sum();
+        return assignments.values().stream()
+                .filter(assignment -> assignment.node.equals(node.name))
+                .map(Assignment::size)
+                .mapToLong(part)
+                .sum();
     }
 
     private static double capacity(NodeReading reading) {

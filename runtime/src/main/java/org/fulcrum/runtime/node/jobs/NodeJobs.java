@@ -1,34 +1,33 @@
 package org.fulcrum.runtime.node.jobs;
 
-import org.fulcrum.runtime.security.Role;
-import org.fulcrum.runtime.scheduling.NodeDrain;
-import org.fulcrum.runtime.job.JobRules;
-import org.fulcrum.runtime.security.Caller;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.JobConnections;
+import org.fulcrum.runtime.job.JobRules;
+import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.job.Job;
-import java.net.InetSocketAddress;
+import org.fulcrum.runtime.move.job.JobHome;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
-import java.util.Optional;
-import java.util.function.Supplier;
-import org.fulcrum.runtime.job.JobConnections;
-import java.util.concurrent.ExecutionException;
-import org.fulcrum.runtime.move.job.JobHome;
-import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
-import org.fulcrum.runtime.node.archive.NodeArchive;
-import java.nio.file.Path;
+import org.fulcrum.runtime.scheduling.NodeDrain;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.RoleResolver;
-import java.util.List;
-import java.time.Instant;
-import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.move.Engine;
-import java.util.Set;
-
-import java.util.concurrent.FutureTask;
 
 /** Connects the parts that handle the jobs of a node, and answers requests about these jobs. Thread-safe. */
 public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseable {
@@ -37,7 +36,16 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
      *
      * @param streamPort the stream port of this node
      */
-    public record Parts(Membership membership, Engine engine, JobMoves moves, NodeDrain nodeDrain, RoleResolver people, Supplier<JobRules> rules, JobConnections connections, NodeArchive archive, InetSocketAddress streamPort) {}
+    public record Parts(
+            Membership membership,
+            Engine engine,
+            JobMoves moves,
+            NodeDrain nodeDrain,
+            RoleResolver people,
+            Supplier<JobRules> rules,
+            JobConnections connections,
+            NodeArchive archive,
+            InetSocketAddress streamPort) {}
 
     private final String self;
     private final Parts parts;
@@ -83,7 +91,9 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
 
     /** Returns the number of frozen copies on this node whose move is in doubt. */
     public long countInDoubt() {
-        return parts.moves.openMoves().stream().filter(move -> move.doubt().isPresent()).count();
+        return parts.moves.openMoves().stream()
+                .filter(move -> move.doubt().isPresent())
+                .count();
     }
 
     /** Returns whether all jobs must leave. Their processes must then not leave one by one. */
@@ -92,8 +102,12 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     }
 
     private List<JobTargets.Candidate> candidates() {
-        return site.nodes().stream().filter(row -> !row.name().equals(self) && row.report().availability().isOpen())
-                .map(row -> new JobTargets.Candidate(row.name(), row.report().reading(), row.ageMillis() >= SiteJobs.SILENT_MILLIS)).toList();
+        return site.nodes().stream()
+                .filter(row ->
+                        !row.name().equals(self) && row.report().availability().isOpen())
+                .map(row -> new JobTargets.Candidate(
+                        row.name(), row.report().reading(), row.ageMillis() >= SiteJobs.SILENT_MILLIS))
+                .toList();
     }
 
     private String userName(int uid) {
@@ -101,7 +115,8 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     }
 
     @Override
-    public ControlMessage.Answer answer(ControlMessage.JobControlQuestion question, Caller caller) throws OperatorException {
+    public ControlMessage.Answer answer(ControlMessage.JobControlQuestion question, Caller caller)
+            throws OperatorException {
         // A platform thread, because moves trace processes and block in system calls.
         FutureTask<Object> task = new FutureTask<>(() -> carryOut(question.request(), caller));
         Thread.ofPlatform().daemon().name("job request").start(task);
@@ -109,7 +124,8 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
             Object value = task.get();
             return switch (value) {
                 case MoveResult result -> new ControlMessage.MoveEnded(question.id(), result);
-                case NodeAvailability availability -> new ControlMessage.AvailabilityAnswer(question.id(), availability);
+                case NodeAvailability availability ->
+                    new ControlMessage.AvailabilityAnswer(question.id(), availability);
                 default -> new ControlMessage.JobControlAnswer(question.id(), JobJson.GSON.toJson(value));
             };
         } catch (InterruptedException stopped) {
@@ -125,8 +141,17 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
 
     private Object carryOut(JobRequest request, Caller caller) throws OperatorException {
         return switch (request.kind()) {
-            case LIST -> listing.rows(request.job(), new Visibility(caller, caller.role().includes(Role.OPERATOR) || parts.people.isViewer(caller.uid())));
-            case IDENTIFY -> registry.identify(request.pid()).orElseThrow(() -> new OperatorException("unknown-job", "process " + request.pid() + " of " + self + " belongs to no job; see `fulcrum jobs` and `fulcrum adopt --job`"));
+            case LIST ->
+                listing.rows(
+                        request.job(),
+                        new Visibility(
+                                caller, caller.role().includes(Role.OPERATOR) || parts.people.isViewer(caller.uid())));
+            case IDENTIFY ->
+                registry.identify(request.pid())
+                        .orElseThrow(() -> new OperatorException(
+                                "unknown-job",
+                                "process " + request.pid() + " of " + self
+                                        + " belongs to no job; see `fulcrum jobs` and `fulcrum adopt --job`"));
             case EXPLAIN -> orders.explain(request, caller);
             case MIGRATE -> orders.migrate(request, caller);
             case KILL -> orders.kill(request, caller);
@@ -143,7 +168,9 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     }
 
     private static JobDrainOrder drainOrder(JobRequest request) {
-        return new JobDrainOrder(request.nohup(), request.number() > 0 ? Optional.of(Instant.now().plusSeconds(request.number())) : Optional.empty());
+        return new JobDrainOrder(
+                request.nohup(),
+                request.number() > 0 ? Optional.of(Instant.now().plusSeconds(request.number())) : Optional.empty());
     }
 
     @Override
@@ -156,12 +183,16 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
         if (node.equals(self)) {
             return Optional.of(parts.streamPort);
         }
-        return site.nodes().stream().anyMatch(row -> row.name().equals(node)) ? parts.membership.controlPlane().requests().streamPort(node) : Optional.empty();
+        return site.nodes().stream().anyMatch(row -> row.name().equals(node))
+                ? parts.membership.controlPlane().requests().streamPort(node)
+                : Optional.empty();
     }
 
     @Override
     public Optional<String> locate(String jobId) {
-        return site.survey(jobId, Caller.runtimeOf(self)).latest().stream().findFirst().map(JobRow::home);
+        return site.survey(jobId, Caller.runtimeOf(self)).latest().stream()
+                .findFirst()
+                .map(JobRow::home);
     }
 
     @Override
@@ -172,7 +203,8 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
         }
         String user = userName(job.uid());
         if (!user.equals(job.user())) {
-            return Optional.of("user " + job.uid() + " is " + user + " on " + self + ", not " + job.user() + "; give the user the same number and name on all nodes");
+            return Optional.of("user " + job.uid() + " is " + user + " on " + self + ", not " + job.user()
+                    + "; give the user the same number and name on all nodes");
         }
         return parts.rules.get().refusal(job.uid()).map(cause -> self + " " + cause);
     }
@@ -193,9 +225,13 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     }
 
     /** Starts no more moves, because the runtime stops. The next runtime continues the drain. */
-public void pauseDrain() { drain.close(); }
+    public void pauseDrain() {
+        drain.close();
+    }
 
-@Override public void close() { drain.close();
+    @Override
+    public void close() {
+        drain.close();
         registry.close();
     }
 }

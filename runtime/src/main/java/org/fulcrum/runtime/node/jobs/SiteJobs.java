@@ -1,19 +1,19 @@
 package org.fulcrum.runtime.node.jobs;
 
-import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.cluster.request.NodeRequests;
-import java.util.concurrent.CompletableFuture;
 import java.util.ArrayList;
-import org.fulcrum.runtime.node.membership.Membership;
-import java.util.HashSet;
-import org.fulcrum.runtime.cluster.message.NodeReport;
-import java.util.List;
-import org.fulcrum.runtime.security.Caller;
-import java.util.Map;
-import org.fulcrum.runtime.core.gossip.MemberTable;
 import java.util.HashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.request.NodeRequests;
+import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.node.membership.Membership;
+import org.fulcrum.runtime.security.Caller;
 
 /** Asks the nodes of the local site about jobs. Thread-safe. */
 public record SiteJobs(Membership membership) {
@@ -22,11 +22,16 @@ public record SiteJobs(Membership membership) {
 
     /** Timeout for the answer of such a node. */
     private static final long SILENT_TIMEOUT_NANOS = 1_000_000_000;
+
     private static final int MAX_ASKED_AT_ONCE = 64;
 
     /** Returns the nodes of the site that know jobs, including this node. */
     List<MemberTable.Row<NodeReport>> nodes() {
-        return membership.clusterState().rows().stream().filter(row -> !row.report().observer() && row.report().site().equals(membership.partnerSites().site()) && requests().knowsJobs(row.name())).toList();
+        return membership.clusterState().rows().stream()
+                .filter(row -> !row.report().observer()
+                        && row.report().site().equals(membership.partnerSites().site())
+                        && requests().knowsJobs(row.name()))
+                .toList();
     }
 
     private NodeRequests requests() {
@@ -52,10 +57,19 @@ public record SiteJobs(Membership membership) {
         Set<String> answered = new HashSet<>();
         for (int from = 0; from < names.size(); from += MAX_ASKED_AT_ONCE) {
             Map<String, CompletableFuture<String>> pending = new HashMap<>();
-            names.stream().skip(from).limit(MAX_ASKED_AT_ONCE).forEach(node -> pending.put(node, requests().askAboutJobs(node, JobRequest.of(JobRequest.Kind.LIST, id, 0), caller)));
+            names.stream()
+                    .skip(from)
+                    .limit(MAX_ASKED_AT_ONCE)
+                    .forEach(node -> pending.put(
+                            node, requests().askAboutJobs(node, JobRequest.of(JobRequest.Kind.LIST, id, 0), caller)));
             long startNanos = System.nanoTime();
-            while (!pending.isEmpty() && (id.isEmpty() || !hasRunningJob(rows)) && (System.nanoTime() - startNanos < SILENT_TIMEOUT_NANOS || hasRecentNews(pending.keySet()))) {
-                CompletableFuture.anyOf(pending.values().toArray(CompletableFuture<?>[]::new)).handle((_, _) -> true).completeOnTimeout(false, 200, TimeUnit.MILLISECONDS).join();
+            while (!pending.isEmpty()
+                    && (id.isEmpty() || !hasRunningJob(rows))
+                    && (System.nanoTime() - startNanos < SILENT_TIMEOUT_NANOS || hasRecentNews(pending.keySet()))) {
+                CompletableFuture.anyOf(pending.values().toArray(CompletableFuture<?>[]::new))
+                        .handle((_, _) -> true)
+                        .completeOnTimeout(false, 200, TimeUnit.MILLISECONDS)
+                        .join();
                 Map.copyOf(pending).forEach((node, answer) -> {
                     if (answer.isDone() && pending.remove(node, answer) && !answer.isCompletedExceptionally()) {
                         answered.add(node);
@@ -64,7 +78,10 @@ public record SiteJobs(Membership membership) {
                 });
             }
         }
-        return new JobSurvey(rows, answered, names.stream().filter(node -> !answered.contains(node)).toList());
+        return new JobSurvey(
+                rows,
+                answered,
+                names.stream().filter(node -> !answered.contains(node)).toList());
     }
 
     private static boolean hasRunningJob(List<JobRow> rows) {
@@ -72,6 +89,7 @@ public record SiteJobs(Membership membership) {
     }
 
     private boolean hasRecentNews(Set<String> names) {
-        return names.contains(membership.name()) || nodes().stream().anyMatch(row -> names.contains(row.name()) && row.ageMillis() < SILENT_MILLIS);
+        return names.contains(membership.name())
+                || nodes().stream().anyMatch(row -> names.contains(row.name()) && row.ageMillis() < SILENT_MILLIS);
     }
 }

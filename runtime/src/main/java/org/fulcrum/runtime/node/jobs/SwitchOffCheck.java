@@ -1,29 +1,30 @@
 package org.fulcrum.runtime.node.jobs;
 
-import java.util.LinkedHashMap;
-import org.fulcrum.runtime.move.job.JobMoves;
 import java.util.ArrayList;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.function.IntFunction;
-import org.fulcrum.runtime.linux.proc.ExitWatch;
-import java.util.stream.Stream;
-import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.move.process.ProcessStatus;
-import java.util.function.Supplier;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.linux.proc.ExitWatch;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.move.process.ProcessStatus;
 
 /**
  * Finds everything that would notice if this machine was switched off. Thread-safe.
  *
  * @param calledJobs returns the jobs that callers on this node have started with {@code --home best}
  */
-record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engine engine, Supplier<List<ProcessKey>> calledJobs) {
+record SwitchOffCheck(
+        JobRegistry registry, JobMoves moves, JobDrain drain, Engine engine, Supplier<List<ProcessKey>> calledJobs) {
     /** Lower user ids belong to services (login.defs(5)). */
     private static final int FIRST_USER_ID = 1000;
 
@@ -32,30 +33,45 @@ record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engi
         // A job passes through these lists in this order, so a job that arrives or leaves meanwhile is not missed.
         Map<String, String> jobs = new LinkedHashMap<>();
         addOpenMoves(jobs);
-        registry.running().forEach(job -> jobs.putIfAbsent(job.id(), drain.obstacle(job.id()).orElse("has not left yet")));
+        registry.running()
+                .forEach(job ->
+                        jobs.putIfAbsent(job.id(), drain.obstacle(job.id()).orElse("has not left yet")));
         registry.claimedIds().forEach(id -> jobs.putIfAbsent(id, "is moving"));
         addOpenMoves(jobs);
-        return Stream.concat(jobs.entrySet().stream().map(job -> "job " + job.getKey() + ": " + job.getValue()), lastingNeeds().stream()).toList();
+        return Stream.concat(
+                        jobs.entrySet().stream().map(job -> "job " + job.getKey() + ": " + job.getValue()),
+                        lastingNeeds().stream())
+                .toList();
     }
 
     private void addOpenMoves(Map<String, String> jobs) {
         for (JobMoves.OpenMove move : moves.openMoves()) {
-            jobs.put(move.job().id(), move.doubt().map(cause -> "is in doubt: " + cause).orElse("is moving"));
+            jobs.put(
+                    move.job().id(),
+                    move.doubt().map(cause -> "is in doubt: " + cause).orElse("is moving"));
         }
     }
 
     /** Returns the needs that no move of a drain ends. */
     List<String> lastingNeeds() {
         List<String> needs = new ArrayList<>();
-        moves.relayedJobs().forEach(id -> needs.add("job " + id + ": runs elsewhere, but uses a terminal, pipe or file of this node;" + " wait for its end, or move it again with --nohup"));
-        calledJobs.get().forEach(key -> needs.add("job of process " + key + ": was called from this node with --home best, and ends with its caller"));
+        moves.relayedJobs()
+                .forEach(id ->
+                        needs.add("job " + id + ": runs elsewhere, but uses a terminal, pipe or file of this node"));
+        calledJobs
+                .get()
+                .forEach(key -> needs.add("job of process " + key
+                        + ": was called from this node with --home best, and ends with its caller"));
         List<ProcessStatus> managed = engine.homeProcesses();
         Set<Integer> members = allMembers();
         for (ProcessStatus process : managed) {
             int pid = process.key().pid();
             if (!members.contains(pid) && process.residency() != Residency.LOST && isOrdinary(pid)) {
-                String place = process.node().equals(process.key().home()) ? "" : "runs on " + process.node() + " with its deputy here, and ";
-                needs.add("process " + process.key() + ": " + place + "belongs to no job; run `fulcrum adopt --job " + pid + "`");
+                String place = process.node().equals(process.key().home())
+                        ? ""
+                        : "runs on " + process.node() + " with its deputy here, and ";
+                needs.add("process " + process.key() + ": " + place + "belongs to no job; run `fulcrum adopt --job "
+                        + pid + "`");
             }
         }
         return needs;
@@ -63,32 +79,51 @@ record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engi
 
     /** Returns one line per guest. {@code stuck} has the obstacles of guests, each after the key and a colon. */
     List<String> guests(List<String> stuck) {
-        return engine.guests().stream().map(guest -> guest.key() + ": ").map(start -> "guest " + stuck.stream().filter(line -> line.startsWith(start)).findFirst().orElse(start + "has not left yet")).toList();
+        return engine.guests().stream()
+                .map(guest -> guest.key() + ": ")
+                .map(start -> "guest "
+                        + stuck.stream()
+                                .filter(line -> line.startsWith(start))
+                                .findFirst()
+                                .orElse(start + "has not left yet"))
+                .toList();
     }
 
     /** Returns one line per process of a user that Fulcrum does not manage. */
     List<String> unmanaged(IntFunction<String> userNames) {
-        List<Integer> pids = ProcessHandle.allProcesses().map(process -> (int) process.pid()).toList();
+        List<Integer> pids =
+                ProcessHandle.allProcesses().map(process -> (int) process.pid()).toList();
         Set<Integer> known = allMembers();
-        known.addAll(JobMembers.withDescendants(List.of((int) ProcessHandle.current().pid())));
-        registry.running().stream().filter(job -> job.keeperPid() != 0).forEach(job -> known.addAll(JobMembers.withDescendants(List.of(job.keeperPid()))));
+        known.addAll(
+                JobMembers.withDescendants(List.of((int) ProcessHandle.current().pid())));
+        registry.running().stream()
+                .filter(job -> job.keeperPid() != 0)
+                .forEach(job -> known.addAll(JobMembers.withDescendants(List.of(job.keeperPid()))));
         engine.homeProcesses().forEach(process -> known.add(process.key().pid()));
         engine.guests().forEach(guest -> known.add(guest.localPid()));
         List<String> lines = new ArrayList<>();
         for (int pid : pids) {
-            int uid = ProcFs.status(pid, "Uid").map(ids -> Integer.parseUnsignedInt(ids.split("\\s+", 2)[0])).orElse(0);
+            int uid = ProcFs.status(pid, "Uid")
+                    .map(ids -> Integer.parseUnsignedInt(ids.split("\\s+", 2)[0]))
+                    .orElse(0);
             if (uid >= FIRST_USER_ID && !known.contains(pid) && isOrdinary(pid)) {
-                lines.add("process " + pid + " of " + userNames.apply(uid) + ": " + ProcFs.status(pid, "Name").orElse(""));
+                lines.add("process " + pid + " of " + userNames.apply(uid) + ": "
+                        + ProcFs.status(pid, "Name").orElse(""));
             }
         }
         return lines;
     }
 
     private boolean isOrdinary(int pid) {
-        return !moves.owns(pid) && ProcFs.startTime(pid).filter(start -> ExitWatch.runs(pid, start)).isPresent();
+        return !moves.owns(pid)
+                && ProcFs.startTime(pid)
+                        .filter(start -> ExitWatch.runs(pid, start))
+                        .isPresent();
     }
 
     private Set<Integer> allMembers() {
-        return registry.members(registry.running()).values().stream().flatMap(Set::stream).collect(Collectors.toCollection(HashSet::new));
+        return registry.members(registry.running()).values().stream()
+                .flatMap(Set::stream)
+                .collect(Collectors.toCollection(HashSet::new));
     }
 }

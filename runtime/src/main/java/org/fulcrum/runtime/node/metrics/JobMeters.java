@@ -1,19 +1,28 @@
 package org.fulcrum.runtime.node.metrics;
 
-import org.fulcrum.runtime.node.jobs.JobEvents;
-import org.fulcrum.runtime.node.jobs.NodeJobs;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.fulcrum.runtime.node.jobs.JobEvents;
+import org.fulcrum.runtime.node.jobs.NodeJobs;
 
 /** The meters of whole jobs. */
 record JobMeters(NodeJobs jobs) {
     void bindTo(MeterRegistry registry) {
-        Gauge.builder("fulcrum.jobs", jobs::count).description("Jobs whose home is this node.").register(registry);
-        Gauge.builder("fulcrum.jobs.in.doubt", jobs::countInDoubt).description("Jobs that stay frozen on this node, because their move is in doubt.").register(registry);
-        FunctionCounter.builder("fulcrum.jobs.lost", jobs.events(), JobEvents::losses).description("Jobs that have died with this machine or with their keeper.").register(registry);
+        Gauge.builder("fulcrum.jobs", jobs::count)
+                .description("Jobs whose home is this node.")
+                .register(registry);
+        Gauge.builder("fulcrum.jobs.in.doubt", jobs::countInDoubt)
+                .description("Jobs that stay frozen on this node, because their move is in doubt.")
+                .register(registry);
+        FunctionCounter.builder("fulcrum.jobs.lost", jobs.events(), JobEvents::losses)
+                .description("Jobs that have died with this machine or with their keeper.")
+                .register(registry);
         for (String outcome : JobEvents.OUTCOMES) {
-            FunctionCounter.builder("fulcrum.job.moves", jobs.events(), events -> (double) events.moves(outcome)).tag("result", outcome).description("Moves of jobs from this node that have ended.").register(registry);
+            FunctionCounter.builder("fulcrum.job.moves", jobs.events(), events -> (double) events.moves(outcome))
+                    .tag("result", outcome)
+                    .description("Moves of jobs from this node that have ended.")
+                    .register(registry);
         }
     }
 }

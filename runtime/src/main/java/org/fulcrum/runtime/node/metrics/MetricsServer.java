@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.node.metrics;
 
-import org.fulcrum.runtime.node.jobs.NodeJobs;
-
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -18,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.node.jobs.NodeJobs;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.security.Credentials;
 
@@ -61,13 +60,14 @@ public final class MetricsServer implements AutoCloseable {
             ClusterState cluster,
             Supplier<ClusterSnapshot> snapshots,
             Credentials credentials,
-            Optional<Engine> engine, Optional<NodeJobs> jobs)
+            Optional<Engine> engine,
+            Optional<NodeJobs> jobs)
             throws IOException {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new NodeMeters(cluster, credentials, registry).bind();
         engine.ifPresent(running -> new EngineMeters(running).bindTo(registry));
         jobs.ifPresent(own -> new JobMeters(own).bindTo(registry));
-OutageMeters outages = new OutageMeters(registry);
+        OutageMeters outages = new OutageMeters(registry);
         return new MetricsServer(address, () -> {
             outages.update(snapshots.get());
             return registry.scrape();

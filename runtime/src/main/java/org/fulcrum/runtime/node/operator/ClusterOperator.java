@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.node.operator;
 
-import org.fulcrum.runtime.node.jobs.NodeJobs;
-
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +32,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.archive.LossSource;
 import org.fulcrum.runtime.node.archive.SiteArchive;
+import org.fulcrum.runtime.node.jobs.NodeJobs;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
@@ -80,7 +79,7 @@ public class ClusterOperator implements Operator {
      * @param jobHosts finds the best nodes for the processes of a job
      * @param jobRules settings for jobs with another home node
      * @param jobConnections the connections of jobs with other nodes
- * @param jobs the jobs whose home is the node
+     * @param jobs the jobs whose home is the node
      */
     public record NodeParts(
             HomeNodeRequests homeRequests,
@@ -88,7 +87,8 @@ public class ClusterOperator implements Operator {
             Placement placement,
             JobHosts jobHosts,
             Supplier<JobRules> jobRules,
-            JobConnections jobConnections, NodeJobs jobs) {}
+            JobConnections jobConnections,
+            NodeJobs jobs) {}
 
     /** Creates the operator of a caller. {@code view} names the caller, and what the caller may see. */
     public ClusterOperator(Visibility view, MemberParts member) {

@@ -1,33 +1,38 @@
 package org.fulcrum.runtime.node.requests;
 
-import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.node.jobs.SiteJobs;
-import com.google.gson.JsonObject;
-import java.util.function.UnaryOperator;
-import org.fulcrum.runtime.node.jobs.JobRow;
-import org.fulcrum.runtime.api.OperatorException;
-import java.util.List;
-import org.fulcrum.runtime.api.Verdict;
-import java.util.concurrent.locks.LockSupport;
-import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.node.jobs.JobJson;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.node.jobs.JobJson;
+import org.fulcrum.runtime.node.jobs.JobRow;
+import org.fulcrum.runtime.node.jobs.JobSurvey;
+import org.fulcrum.runtime.node.jobs.SiteJobs;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
-import java.util.Optional;
-import org.fulcrum.runtime.node.jobs.JobSurvey;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Handles one request about jobs at the local socket: finds the node that is in charge, and asks that node.
  *
  * @param launchedProcess replaces a {@code fulcrum-run} by the process for which it stands in
  */
-record JobVerbs(ClusterOperator.MemberParts member, Visibility view, RequestFields fields, UnaryOperator<ProcessKey> launchedProcess) {
+record JobVerbs(
+        ClusterOperator.MemberParts member,
+        Visibility view,
+        RequestFields fields,
+        UnaryOperator<ProcessKey> launchedProcess) {
     /** A signal waits at most this time for the end of a move. */
     private static final long KILL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
     private static final long KILL_PAUSE_NANOS = 250_000_000;
     private static final long NO_WAIT_MILLIS = 300;
 
@@ -38,7 +43,11 @@ record JobVerbs(ClusterOperator.MemberParts member, Visibility view, RequestFiel
             case "job-migrate" -> migrate();
             case "job-kill" -> kill();
             case "job-resolve" -> resolve();
-            case "job-drain" -> LocalReplies.ok("standing", SnapshotJson.availability(LocalReplies.await(member.requests().drainJobs(fields.text("node"), drainRequest(JobRequest.Kind.DRAIN), view.reader()))));
+            case "job-drain" ->
+                LocalReplies.ok(
+                        "standing",
+                        SnapshotJson.availability(LocalReplies.await(member.requests()
+                                .drainJobs(fields.text("node"), drainRequest(JobRequest.Kind.DRAIN), view.reader()))));
             case "job-drain-plan" -> askDrainedNode("plan", JobRequest.Kind.DRAIN_PLAN);
             case "job-drain-state" -> askDrainedNode("drain", JobRequest.Kind.DRAIN_STATE);
             case "job-unmanaged" -> askDrainedNode("unmanaged", JobRequest.Kind.UNMANAGED);
@@ -47,7 +56,9 @@ record JobVerbs(ClusterOperator.MemberParts member, Visibility view, RequestFiel
     }
 
     private JsonObject list() throws OperatorException {
-        JobSurvey survey = fields.optionalText("job").isPresent() ? find(id()) : new SiteJobs(member.membership()).survey("", view.reader());
+        JobSurvey survey = fields.optionalText("job").isPresent()
+                ? find(id())
+                : new SiteJobs(member.membership()).survey("", view.reader());
         JsonObject answer = LocalReplies.ok("jobs", JobJson.GSON.toJsonTree(visibleJobs(survey)));
         answer.add("answered", JobJson.GSON.toJsonTree(survey.answered()));
         answer.add("silent", JobJson.GSON.toJsonTree(survey.silent()));
@@ -56,7 +67,9 @@ record JobVerbs(ClusterOperator.MemberParts member, Visibility view, RequestFiel
     }
 
     private List<JobRow> visibleJobs(JobSurvey survey) {
-        return survey.jobs().stream().filter(job -> view.seesProgramsOf(job.uid())).toList();
+        return survey.jobs().stream()
+                .filter(job -> view.seesProgramsOf(job.uid()))
+                .toList();
     }
 
     private JsonObject explain() throws OperatorException {
@@ -68,7 +81,10 @@ record JobVerbs(ClusterOperator.MemberParts member, Visibility view, RequestFiel
     private JsonObject migrate() throws OperatorException {
         JobRow job = livingJob(id());
         boolean waits = fields.optionalText("wait").isEmpty() || isSet("wait");
-        Optional<MoveResult> result = LocalReplies.awaitAtMost(member.requests().moveJob(job.home(), order(JobRequest.Kind.MIGRATE, job, fields.text("to"), 0), view.reader()), waits ? Long.MAX_VALUE : NO_WAIT_MILLIS);
+        Optional<MoveResult> result = LocalReplies.awaitAtMost(
+                member.requests()
+                        .moveJob(job.home(), order(JobRequest.Kind.MIGRATE, job, fields.text("to"), 0), view.reader()),
+                waits ? Long.MAX_VALUE : NO_WAIT_MILLIS);
         JsonObject answer = LocalReplies.move(result);
         answer.addProperty("job", job.id());
         return answer;
@@ -82,7 +98,8 @@ record JobVerbs(ClusterOperator.MemberParts member, Visibility view, RequestFiel
             boolean isLastTry = System.nanoTime() - deadline >= 0;
             try {
                 if (isLastTry || !job.state().equals(JobRow.MOVING)) {
-                    JsonObject answer = LocalReplies.ok("processes", ask(job.home(), order(JobRequest.Kind.KILL, job, "", numberOrZero("signal"))));
+                    JsonObject answer = LocalReplies.ok(
+                            "processes", ask(job.home(), order(JobRequest.Kind.KILL, job, "", numberOrZero("signal"))));
                     answer.addProperty("job", id);
                     return answer;
                 }
@@ -103,22 +120,34 @@ record JobVerbs(ClusterOperator.MemberParts member, Visibility view, RequestFiel
         };
         String id = id();
         // A search for one job would end at the first node on which the job runs.
-        List<JobRow> rows = new SiteJobs(member.membership()).survey("", view.reader()).rows().stream().filter(row -> row.id().equals(id) && view.seesProgramsOf(row.uid())).toList();
+        List<JobRow> rows = new SiteJobs(member.membership())
+                .survey("", view.reader()).rows().stream()
+                        .filter(row -> row.id().equals(id) && view.seesProgramsOf(row.uid()))
+                        .toList();
         List<String> holders = homes(rows, JobRow.IN_DOUBT);
         List<String> running = homes(rows, JobRow.RUNNING);
         if (kind == JobRequest.Kind.RESUME && !holders.isEmpty() && !running.isEmpty()) {
-            throw new OperatorException("job-runs", "job " + id + " already runs on " + running.getFirst() + "; its frozen copy can only be discarded");
+            throw new OperatorException(
+                    "job-runs",
+                    "job " + id + " already runs on " + running.getFirst() + "; its frozen copy can only be discarded");
         }
         if (holders.size() > 1 && !holders.contains(member.self())) {
-            throw new OperatorException("in-doubt", String.join(" and ", holders) + " have frozen copies of job " + id + "; run this command on the node whose copy you mean");
+            throw new OperatorException(
+                    "in-doubt",
+                    String.join(" and ", holders) + " have frozen copies of job " + id
+                            + "; run this command on the node whose copy you mean");
         }
-        JsonObject answer = LocalReplies.ok("node", ask(holders.size() == 1 ? holders.getFirst() : member.self(), JobRequest.of(kind, id, 0)));
+        JsonObject answer = LocalReplies.ok(
+                "node", ask(holders.size() == 1 ? holders.getFirst() : member.self(), JobRequest.of(kind, id, 0)));
         answer.addProperty("job", id);
         return answer;
     }
 
     private static List<String> homes(List<JobRow> rows, String state) {
-        return rows.stream().filter(row -> row.state().equals(state)).map(JobRow::home).toList();
+        return rows.stream()
+                .filter(row -> row.state().equals(state))
+                .map(JobRow::home)
+                .toList();
     }
 
     private JsonObject askDrainedNode(String name, JobRequest.Kind kind) throws OperatorException {
@@ -126,7 +155,8 @@ record JobVerbs(ClusterOperator.MemberParts member, Visibility view, RequestFiel
     }
 
     private JobRequest drainRequest(JobRequest.Kind kind) throws OperatorException {
-        return new JobRequest(kind, "", 0, optionalText("reason"), numberOrZero("deadlineSeconds"), isSet("nohup"), false);
+        return new JobRequest(
+                kind, "", 0, optionalText("reason"), numberOrZero("deadlineSeconds"), isSet("nohup"), false);
     }
 
     private JobRequest order(JobRequest.Kind kind, JobRow job, String to, int signal) {
@@ -139,26 +169,37 @@ record JobVerbs(ClusterOperator.MemberParts member, Visibility view, RequestFiel
         if (text.matches("j-[a-z0-9]+")) {
             return text;
         }
-        ProcessKey process = ProcessKey.parse(text, member.self()).map(launchedProcess).orElseThrow(() -> new OperatorException("bad-request", "'" + text + "' is neither the id of a job, nor PID, nor NODE:PID"));
-        return ask(process.home(), JobRequest.of(JobRequest.Kind.IDENTIFY, "", process.pid())).getAsString();
+        ProcessKey process = ProcessKey.parse(text, member.self())
+                .map(launchedProcess)
+                .orElseThrow(() -> new OperatorException(
+                        "bad-request", "'" + text + "' is neither the id of a job, nor PID, nor NODE:PID"));
+        return ask(process.home(), JobRequest.of(JobRequest.Kind.IDENTIFY, "", process.pid()))
+                .getAsString();
     }
 
     private JobSurvey find(String id) {
-        return new SiteJobs(member.membership()).find(id, fields.optionalText("home").orElse(member.self()), view.reader());
+        return new SiteJobs(member.membership())
+                .find(id, fields.optionalText("home").orElse(member.self()), view.reader());
     }
 
     private JobRow livingJob(String id) throws OperatorException {
-        JobRow job = visibleJobs(find(id)).stream().findFirst().orElseThrow(() -> new OperatorException("unknown-job", "no node that answers knows job " + id + "; see `fulcrum jobs`"));
+        JobRow job = visibleJobs(find(id)).stream()
+                .findFirst()
+                .orElseThrow(() -> new OperatorException(
+                        "unknown-job", "no node that answers knows job " + id + "; see `fulcrum jobs`"));
         return switch (job.state()) {
             case JobRow.RUNNING, JobRow.MOVING -> job;
             case JobRow.ENDED -> throw new OperatorException(job.state(), "job " + id + " has ended");
-            default -> throw new OperatorException(job.state(), "job " + id + " is " + job.state() + ": " + job.detail());
+            default ->
+                throw new OperatorException(job.state(), "job " + id + " is " + job.state() + ": " + job.detail());
         };
     }
 
     /** Needs no timeout of its own, because a question to a silent node ends with an error. */
     private JsonElement ask(String node, JobRequest request) throws OperatorException {
-        return JsonParser.parseString(LocalReplies.awaitAtMost(member.requests().askAboutJobs(node, request, view.reader()), Long.MAX_VALUE).orElseThrow());
+        return JsonParser.parseString(
+                LocalReplies.awaitAtMost(member.requests().askAboutJobs(node, request, view.reader()), Long.MAX_VALUE)
+                        .orElseThrow());
     }
 
     private boolean isSet(String name) {

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.node.requests;
 
-import org.fulcrum.runtime.api.MoveResult;
-
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.Optional;
@@ -9,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 
 /** Builds the answers to local callers, and waits for the results that they need. */
@@ -26,9 +25,15 @@ final class LocalReplies {
     }
 
     /** Returns the answer to an accepted move. The result is empty if the caller does not wait. */
-static JsonObject move(Optional<MoveResult> result) { JsonObject answer = new JsonObject(); answer.addProperty("ok", result.map(MoveResult::succeeded).orElse(true)); answer.addProperty("accepted", true); result.ifPresent(r -> answer.add("result", SnapshotJson.result(r))); return answer; }
+    static JsonObject move(Optional<MoveResult> result) {
+        JsonObject answer = new JsonObject();
+        answer.addProperty("ok", result.map(MoveResult::succeeded).orElse(true));
+        answer.addProperty("accepted", true);
+        result.ifPresent(r -> answer.add("result", SnapshotJson.result(r)));
+        return answer;
+    }
 
-/** Waits for a result. Throws an error if there is no result after 15 s. */
+    /** Waits for a result. Throws an error if there is no result after 15 s. */
     static <T> T await(CompletableFuture<T> answer) throws OperatorException {
         return awaitAtMost(answer, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS))
                 .orElseThrow(() -> new OperatorException(

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.node.requests;
 
-import org.fulcrum.runtime.node.socket.VerbHandler.Progress;
-
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
@@ -29,14 +27,15 @@ import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.membership.CpuBaseline;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.socket.VerbHandler;
+import org.fulcrum.runtime.node.socket.VerbHandler.Progress;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 
 /**
  * Handles the requests at the local socket. This class handles {@code register}, {@code started}, {@code adopt},
  * {@code snapshot}, {@code lanes}, {@code explain}, {@code migrate} and {@code terms}. {@link NodeVerbs} handles
- * requests about nodes, {@link JobVerbs} those about jobs, and {@link SelfService} handles requests of a process about itself. The rights of a caller
- * depend only on the uid that the kernel reports, never on the request.
+ * requests about nodes, {@link JobVerbs} those about jobs, and {@link SelfService} handles requests of a process about
+ * itself. The rights of a caller depend only on the uid that the kernel reports, never on the request.
  */
 public final class LocalVerbs implements VerbHandler {
     private static final long PROGRESS_MILLIS = 500;
@@ -66,7 +65,12 @@ public final class LocalVerbs implements VerbHandler {
         String verb = fields.text("verb");
         return switch (verb) {
             case "register" -> register(operator, fields, caller);
-            case "adopt" -> adoptAndAudit(operator, fields.number("pid"), optionalBoolean(fields, "job").orElse(false)); case "started" -> started(fields, caller);
+            case "adopt" ->
+                adoptAndAudit(
+                        operator,
+                        fields.number("pid"),
+                        optionalBoolean(fields, "job").orElse(false));
+            case "started" -> started(fields, caller);
             case "snapshot" -> snapshot(operator);
             case "lanes" -> lanes(user);
             case "explain" -> explain(operator, fields);
@@ -95,7 +99,10 @@ public final class LocalVerbs implements VerbHandler {
     private JsonObject register(ClusterOperator operator, RequestFields fields, PeerCredentials caller)
             throws OperatorException {
         int pid = fields.number("pid");
-        if (pid != caller.pid() && member.nodeParts().filter(local -> local.jobs().starts().hasInnerPid(caller.pid(), pid)).isEmpty()) {
+        if (pid != caller.pid()
+                && member.nodeParts()
+                        .filter(local -> local.jobs().starts().hasInnerPid(caller.pid(), pid))
+                        .isEmpty()) {
             throw access.auditFailure(
                     operator.caller(),
                     Operation.on(Action.RUN, member.self(), pid, ""),
@@ -125,11 +132,17 @@ public final class LocalVerbs implements VerbHandler {
             environment.add(
                     "FULCRUM_MAILBOXES=" + member.nodeParts().get().engine().mailboxDirectory(pid));
         }
-        member.nodeParts().flatMap(local -> local.jobs().starts().launched(pid, fields.optionalText("name").orElse(""))).ifPresent(environment::add);
-answer.add("environment", environment);
+        member.nodeParts()
+                .flatMap(local -> local.jobs()
+                        .starts()
+                        .launched(pid, fields.optionalText("name").orElse("")))
+                .ifPresent(environment::add);
+        answer.add("environment", environment);
         boolean best = fields.optionalText("best").filter("true"::equals).isPresent();
         if (!here.isBest()) {
-            member.nodeParts().filter(local -> !local.jobs().areLeaving()).ifPresent(local -> local.placement().launched(new ProcessKey(member.self(), pid), best));
+            member.nodeParts()
+                    .filter(local -> !local.jobs().areLeaving())
+                    .ifPresent(local -> local.placement().launched(new ProcessKey(member.self(), pid), best));
         }
         here.obstacle().ifPresent(reason -> answer.addProperty("notice", "the job starts on this node: " + reason));
         return answer;
@@ -159,9 +172,10 @@ answer.add("environment", environment);
      * Returns the process that a request names. The pid of a launcher stands for its job, if both have the same owner.
      */
     private ProcessKey process(RequestFields fields) throws OperatorException {
-        return launchedProcess(fields.process("process", member.self())); }
+        return launchedProcess(fields.process("process", member.self()));
+    }
 
-private ProcessKey launchedProcess(ProcessKey named) {
+    private ProcessKey launchedProcess(ProcessKey named) {
         return named.home().equals(member.self())
                 ? startedJobs.jobOf(named.pid(), this::belongsTo).orElse(named)
                 : named;
@@ -252,7 +266,8 @@ private ProcessKey launchedProcess(ProcessKey named) {
         Operation operation = Operation.on(Action.ADOPT, member.self(), pid, "");
         try {
             JsonObject answer = adopt(operator, pid, ProcessTerms.Change.NONE);
-            addJob(answer, pid, needsJob); access.auditSuccess(operator.caller(), operation);
+            addJob(answer, pid, needsJob);
+            access.auditSuccess(operator.caller(), operation);
             return answer;
         } catch (OperatorException refused) {
             throw access.auditFailure(operator.caller(), operation, refused);
@@ -260,10 +275,18 @@ private ProcessKey launchedProcess(ProcessKey named) {
     }
 
     /** Adds the job of an adopted process to an answer. A process can be managed even if it cannot become a job. */
-private void addJob(JsonObject answer, int pid, boolean needsJob) throws OperatorException {
- try { answer.addProperty("job", member.nodeParts().orElseThrow().jobs().starts().adopted(pid)); } catch (OperatorException impossible) { if (needsJob) { throw impossible; } } }
+    private void addJob(JsonObject answer, int pid, boolean needsJob) throws OperatorException {
+        try {
+            answer.addProperty(
+                    "job", member.nodeParts().orElseThrow().jobs().starts().adopted(pid));
+        } catch (OperatorException impossible) {
+            if (needsJob) {
+                throw impossible;
+            }
+        }
+    }
 
-private static JsonObject adopt(ClusterOperator operator, int pid, ProcessTerms.Change terms)
+    private static JsonObject adopt(ClusterOperator operator, int pid, ProcessTerms.Change terms)
             throws OperatorException {
         ProcessKey key = LocalReplies.await(operator.adopt(pid, terms));
         JsonObject json = new JsonObject();

@@ -30,6 +30,7 @@ import org.fulcrum.runtime.cluster.message.Checkup;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
@@ -111,6 +112,11 @@ public final class Samples {
         all.put("ForbidPlanAnswer", new ControlMessage.ForbidPlanAnswer(51, List.of(KEY)));
         all.put("ListsQuestion", new ControlMessage.ListsQuestion(52));
         all.put("ListsAnswer", new ControlMessage.ListsAnswer(53, report()));
+        all.put(
+                "JobControlQuestion",
+                new ControlMessage.JobControlQuestion(
+                        54, new JobRequest(JobRequest.Kind.MIGRATE, "j-a", 7, "n2", 9, true, false)));
+        all.put("JobControlAnswer", new ControlMessage.JobControlAnswer(55, "[]"));
         all.put("KeysQuestion", new ControlMessage.KeysQuestion(40));
         all.put("KeysAnswer", new ControlMessage.KeysAnswer(41, "00ff"));
         all.put("CheckupQuestion", new ControlMessage.CheckupQuestion(44, 7800, 40000));

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.ControlMessage.ReserveAnswer;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
 import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.move.rules.Peers;
@@ -43,6 +44,7 @@ class NegotiationTest {
             collaborator(PeerRequestHandler.class),
             collaborator(PolicyOrders.class),
             collaborator(ArchiveRequests.class),
+            collaborator(JobRequest.Handler.class),
             collaborator(AccessControl.class),
             collaborator(Peers.class),
             new MemberDirectory("a", false),

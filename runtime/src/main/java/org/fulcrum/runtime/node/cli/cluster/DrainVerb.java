@@ -1,13 +1,12 @@
 package org.fulcrum.runtime.node.cli.cluster;
 
-import org.fulcrum.runtime.node.cli.job.JobDrainCommand;
-
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.node.cli.job.JobDrainCommand;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
@@ -23,7 +22,8 @@ import picocli.CommandLine.Option;
             "",
             "Guests and the node's own processes leave. Each process goes to the best node for it at that time. The",
             "files, pipes and pids of the node's own processes stay there, and their deputies continue to serve them.",
-            "Do not stop the runtime of the node while these processes are away.", "With --jobs, whole jobs leave instead, and --wait ends with 0 only if no job would notice a switch-off.",
+            "Do not stop the runtime of the node while these processes are away.",
+            "With --jobs, whole jobs leave instead, and --wait ends with 0 only if no job would notice a switch-off.",
             "",
             "The node continues the drain without you, and also after a restart. It shows which processes cannot",
             "leave and why, and tries them again. `fulcrum undrain` ends the drain at any time.",
@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  fulcrum drain n2 --plan                preview; nothing is moved",
-            "  fulcrum drain n2 --reason 'new memory' --wait --timeout 600", "  fulcrum drain n2 --jobs --nohup --wait && ssh n2 poweroff"
+            "  fulcrum drain n2 --reason 'new memory' --wait --timeout 600",
+            "  fulcrum drain n2 --jobs --nohup --wait && ssh n2 poweroff"
         })
 public final class DrainVerb extends StandingVerb {
     private static final long POLL_INTERVAL_MILLIS = 500;
@@ -55,16 +56,27 @@ public final class DrainVerb extends StandingVerb {
                     "With --wait: max waiting time; 0 means no limit. Without this option, the wait ends when no program has left for 60 s and none is being sent.")
     private @Nullable Long timeoutSeconds;
 
-    @Option(names = "--jobs", description = "Give all jobs new homes, so that the machine can be switched off.") private boolean jobs;
+    @Option(names = "--jobs", description = "Give all jobs new homes, so that the machine can be switched off.")
+    private boolean jobs;
 
-@Option(names = "--deadline", paramLabel = "TIME", description = "With --jobs: time until the switch-off, such as 90s or 2m. Also limits --wait.") private @Nullable String deadline;
+    @Option(
+            names = "--deadline",
+            paramLabel = "TIME",
+            description = "With --jobs: time until the switch-off, such as 90s or 2m. Also limits --wait.")
+    private @Nullable String deadline;
 
-@Option(names = "--nohup", description = "With --jobs: free the jobs from terminals and pipes of the node.") private boolean nohup;
+    @Option(names = "--nohup", description = "With --jobs: free the jobs from terminals and pipes of the node.")
+    private boolean nohup;
 
-@Override protected int run(LocalClient local) throws IOException {
-if (jobs) { local.close(); // each request has its own connection, so that the wait survives a restart
-return drainJobs(); }
-if (nohup || deadline != null) { return fail(ExitStatus.USAGE, "--deadline and --nohup require --jobs"); }
+    @Override
+    protected int run(LocalClient local) throws IOException {
+        if (jobs) {
+            local.close(); // each request has its own connection, so that the wait survives a restart
+            return drainJobs();
+        }
+        if (nohup || deadline != null) {
+            return fail(ExitStatus.USAGE, "--deadline and --nohup require --jobs");
+        }
         if (plan) {
             return plan(local);
         }
@@ -75,14 +87,19 @@ if (nohup || deadline != null) { return fail(ExitStatus.USAGE, "--deadline and -
     }
 
     private int drainJobs() throws IOException {
-Optional<Long> seconds = deadline == null ? Optional.of(0L) : JobDrainCommand.seconds(deadline);
-if (seconds.isEmpty()) { return fail(ExitStatus.USAGE, "--deadline takes a time such as 90s, 2m or 1h"); }
-JobDrainCommand command = new JobDrainCommand(this, node(), reason, nohup, seconds.get());
-if (plan) { return command.printPlan(); }
-JsonObject answer = command.order();
-return wait && isOk(answer) ? command.await(timeoutSeconds) : printAvailability(answer); }
+        Optional<Long> seconds = deadline == null ? Optional.of(0L) : JobDrainCommand.seconds(deadline);
+        if (seconds.isEmpty()) {
+            return fail(ExitStatus.USAGE, "--deadline takes a time such as 90s, 2m or 1h");
+        }
+        JobDrainCommand command = new JobDrainCommand(this, node(), reason, nohup, seconds.get());
+        if (plan) {
+            return command.printPlan();
+        }
+        JsonObject answer = command.order();
+        return wait && isOk(answer) ? command.await(timeoutSeconds) : printAvailability(answer);
+    }
 
-private int plan(LocalClient local) throws IOException {
+    private int plan(LocalClient local) throws IOException {
         JsonObject request = request("drain-plan");
         request.addProperty("node", node());
         JsonObject answer = local.ask(request, Verb::ignoreProgress);

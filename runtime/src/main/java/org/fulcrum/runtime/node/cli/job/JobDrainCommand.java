@@ -1,19 +1,19 @@
 package org.fulcrum.runtime.node.cli.job;
 
-import java.io.IOException;
-import com.google.gson.JsonObject;
-import java.util.List;
-import java.util.regex.Pattern;
-import org.fulcrum.runtime.node.cli.text.Verb;
-import org.fulcrum.runtime.node.cli.text.ExitStatus;
-import java.util.concurrent.locks.LockSupport;
-import org.fulcrum.runtime.node.cli.text.Tables;
-import java.util.Optional;
 import com.google.gson.JsonArray;
-import org.jspecify.annotations.Nullable;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.fulcrum.runtime.node.cli.text.ExitStatus;
+import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Verb;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out {@code drain --jobs}.
@@ -27,12 +27,18 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
 
     /** A move that lasts this long is sending memory, and counts as progress. */
     private static final long LONG_MOVE_MILLIS = 10_000;
+
     private static final int MAX_WARNINGS = 20;
 
-    /** Returns the seconds of a time such as {@code 90}, {@code 90s}, {@code 2m} or {@code 1h}; empty for other texts. */
+    /**
+     * Returns the seconds of a time such as {@code 90}, {@code 90s}, {@code 2m} or {@code 1h}; empty for other texts.
+     */
     public static Optional<Long> seconds(String text) {
         Matcher time = Pattern.compile("([1-9][0-9]{0,4})([smh]?)").matcher(text);
-        return time.matches() ? Optional.of(Long.parseLong(time.group(1)) * Map.of("m", 60, "h", 3600).getOrDefault(time.group(2), 1)) : Optional.empty();
+        return time.matches()
+                ? Optional.of(Long.parseLong(time.group(1))
+                        * Map.of("m", 60, "h", 3600).getOrDefault(time.group(2), 1))
+                : Optional.empty();
     }
 
     /** Orders the drain, and returns the answer of the node. */
@@ -50,7 +56,9 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
         JsonObject plan = jobs.getAsJsonObject("plan");
         for (String list : List.of("departures", "staying")) {
             JsonArray guests = programs.getAsJsonObject("plan").getAsJsonArray(list);
-            guests.asList().removeIf(program -> Tables.text(program.getAsJsonObject(), "process").startsWith(node + ":"));
+            guests.asList()
+                    .removeIf(program ->
+                            Tables.text(program.getAsJsonObject(), "process").startsWith(node + ":"));
             plan.add(list, guests);
         }
         print(plan, JobTables.plan(plan));
@@ -81,7 +89,10 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
                 if (left < fewest || Tables.longValue(state, "longestMoveMillis") > LONG_MOVE_MILLIS) {
                     progressNanos = answerNanos;
                 }
-                boolean hasStalled = timeoutSeconds == null && deadlineSeconds == 0 && secondsSince(progressNanos) >= STALL_SECONDS && !isSendingGuest();
+                boolean hasStalled = timeoutSeconds == null
+                        && deadlineSeconds == 0
+                        && secondsSince(progressNanos) >= STALL_SECONDS
+                        && !isSendingGuest();
                 if (left == 0 || isLate || hasStalled) {
                     return printEnd(state);
                 }
@@ -99,13 +110,24 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
 
     private boolean isSendingGuest() throws IOException {
         JsonObject answer = ask("snapshot");
-        return Verb.isOk(answer) && JobTables.objects(answer.getAsJsonObject("snapshot"), "activities").stream().anyMatch(move -> Tables.text(move, "from").equals(node) && move.get("result").isJsonNull() && Tables.longValue(move, "bytesTotal") > 0);
+        return Verb.isOk(answer)
+                && JobTables.objects(answer.getAsJsonObject("snapshot"), "activities").stream()
+                        .anyMatch(move -> Tables.text(move, "from").equals(node)
+                                && move.get("result").isJsonNull()
+                                && Tables.longValue(move, "bytesTotal") > 0);
     }
 
     private int printEnd(JsonObject state) throws IOException {
         List<String> needs = JobTables.texts(state, "needs");
-        print(state, needs.isEmpty() ? List.of(node + " is drained: no job would notice if it is switched off") : List.of());
-        return needs.isEmpty() ? ExitStatus.DONE : verb.fail(ExitStatus.REFUSED, "do not switch off " + node + " yet; the drain continues, and these still need the node:\n  " + String.join("\n  ", needs));
+        print(
+                state,
+                needs.isEmpty() ? List.of(node + " is drained: no job would notice if it is switched off") : List.of());
+        return needs.isEmpty()
+                ? ExitStatus.DONE
+                : verb.fail(
+                        ExitStatus.REFUSED,
+                        "do not switch off " + node + " yet; the drain continues, and these still need the node:\n  "
+                                + String.join("\n  ", needs));
     }
 
     /** Prints a result, with a warning about the processes that Fulcrum does not manage. */
@@ -120,7 +142,9 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
             verb.err().println("warning: cannot list the unmanaged processes: " + Tables.text(answer, "message"));
         } else if (!answer.getAsJsonArray("unmanaged").isEmpty()) {
             List<String> unmanaged = JobTables.texts(answer, "unmanaged");
-            verb.err().println("warning: processes of users that Fulcrum does not manage will end with " + node + " (" + unmanaged.size() + "); see `fulcrum adopt --job`");
+            verb.err()
+                    .println("warning: processes of users that Fulcrum does not manage will end with " + node + " ("
+                            + unmanaged.size() + "); see `fulcrum adopt --job`");
             unmanaged.stream().limit(MAX_WARNINGS).forEach(line -> verb.err().println("  " + line));
         }
         verb.err().flush();
@@ -141,4 +165,3 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
         return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - nanos);
     }
 }
-

@@ -1,19 +1,19 @@
 package org.fulcrum.runtime.node.cli.job;
 
-import org.fulcrum.runtime.api.PlainText;
-import java.util.ArrayList;
-import org.fulcrum.runtime.node.cli.text.Tables;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import org.fulcrum.runtime.node.cli.text.Amount;
-import java.util.Locale;
-import org.fulcrum.runtime.node.jobs.JobRow;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Locale;
 import java.util.Map;
-import org.fulcrum.runtime.node.cli.text.Table;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.node.cli.text.Amount;
+import org.fulcrum.runtime.node.cli.text.Table;
+import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.jobs.JobRow;
 
 /** Formats jobs for people. Does no I/O. */
 final class JobTables {
@@ -28,12 +28,22 @@ final class JobTables {
             String name = Tables.text(job, "name");
             boolean hasEnded = state.equals(JobRow.ENDED);
             String status = !hasEnded ? "-" : job.get("status").isJsonNull() ? "unknown" : Tables.text(job, "status");
-            table.row(id, name.isEmpty() ? "-" : name, state, status, Tables.text(job, "home"), Tables.text(job, "user"), String.valueOf(job.getAsJsonArray("processes").size()), Tables.text(job, "command"));
+            table.row(
+                    id,
+                    name.isEmpty() ? "-" : name,
+                    state,
+                    status,
+                    Tables.text(job, "home"),
+                    Tables.text(job, "user"),
+                    String.valueOf(job.getAsJsonArray("processes").size()),
+                    Tables.text(job, "command"));
             if (!hasEnded && !Tables.text(job, "detail").isEmpty()) {
                 notes.add(id + ": " + Tables.text(job, "detail"));
             }
             if (!job.get("ended").isJsonNull()) {
-                texts(job, "scratchDirectories").forEach(path -> notes.add(id + ": its scratch files are in " + path + " on " + Tables.text(job, "home")));
+                texts(job, "scratchDirectories")
+                        .forEach(path -> notes.add(
+                                id + ": its scratch files are in " + path + " on " + Tables.text(job, "home")));
             }
         }
         return Stream.concat(table.lines().stream(), notes.stream()).toList();
@@ -43,10 +53,20 @@ final class JobTables {
     static List<String> tree(List<JsonObject> jobs) {
         Table table = new Table("JOB/PROCESS", "NODE", "USER", "STATE", "COMMAND");
         for (JsonObject job : jobs) {
-            table.row(Tables.text(job, "id"), Tables.text(job, "home"), Tables.text(job, "user"), Tables.text(job, "state"), Tables.text(job, Tables.text(job, "name").isEmpty() ? "command" : "name"));
+            table.row(
+                    Tables.text(job, "id"),
+                    Tables.text(job, "home"),
+                    Tables.text(job, "user"),
+                    Tables.text(job, "state"),
+                    Tables.text(job, Tables.text(job, "name").isEmpty() ? "command" : "name"));
             List<JsonObject> processes = objects(job, "processes");
-            Set<Long> pids = processes.stream().map(process -> Tables.longValue(process, "pid")).collect(Collectors.toSet());
-            Map<Long, List<JsonObject>> byParent = processes.stream().collect(Collectors.groupingBy(process -> pids.contains(Tables.longValue(process, "parent")) ? Tables.longValue(process, "parent") : 0L));
+            Set<Long> pids = processes.stream()
+                    .map(process -> Tables.longValue(process, "pid"))
+                    .collect(Collectors.toSet());
+            Map<Long, List<JsonObject>> byParent = processes.stream()
+                    .collect(Collectors.groupingBy(process -> pids.contains(Tables.longValue(process, "parent"))
+                            ? Tables.longValue(process, "parent")
+                            : 0L));
             addChildren(table, "  " + Tables.text(job, "home") + ":", byParent, 0);
         }
         return table.lines();
@@ -64,22 +84,39 @@ final class JobTables {
         Table table = new Table("JOB/GUEST", "TO", ">MEMORY", "COMMAND");
         List<String> notes = new ArrayList<>();
         for (JsonObject job : objects(plan, "jobs")) {
-            table.row(Tables.text(job, "id"), job.get("to").isJsonNull() ? "(stays)" : Tables.text(job, "to"), Amount.bytes(Tables.longValue(job, "bytes")), Tables.text(job, "command"));
-            objects(job, "reasons").forEach(reason -> notes.add("job " + Tables.text(job, "id") + ": " + Tables.text(reason, "severity").toLowerCase(Locale.ROOT) + ": " + Tables.text(reason, "text")));
+            table.row(
+                    Tables.text(job, "id"),
+                    job.get("to").isJsonNull() ? "(stays)" : Tables.text(job, "to"),
+                    Amount.bytes(Tables.longValue(job, "bytes")),
+                    Tables.text(job, "command"));
+            objects(job, "reasons")
+                    .forEach(reason -> notes.add("job " + Tables.text(job, "id") + ": "
+                            + Tables.text(reason, "severity").toLowerCase(Locale.ROOT) + ": "
+                            + Tables.text(reason, "text")));
         }
         for (JsonObject guest : objects(plan, "departures")) {
-            table.row(Tables.text(guest, "process"), Tables.text(guest, "to"), Amount.bytes(Tables.longValue(guest, "bytes")), Tables.text(guest, "command"));
+            table.row(
+                    Tables.text(guest, "process"),
+                    Tables.text(guest, "to"),
+                    Amount.bytes(Tables.longValue(guest, "bytes")),
+                    Tables.text(guest, "command"));
         }
-        objects(plan, "staying").forEach(guest -> notes.add("guest " + Tables.text(guest, "process") + " stays: " + Tables.text(guest, "reason")));
+        objects(plan, "staying")
+                .forEach(guest -> notes.add(
+                        "guest " + Tables.text(guest, "process") + " stays: " + Tables.text(guest, "reason")));
         notes.addAll(texts(plan, "needs"));
         return Stream.concat(table.lines().stream(), notes.stream()).toList();
     }
 
     static List<JsonObject> objects(JsonObject json, String name) {
-        return json.getAsJsonArray(name).asList().stream().map(JsonElement::getAsJsonObject).toList();
+        return json.getAsJsonArray(name).asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .toList();
     }
 
     static List<String> texts(JsonObject json, String name) {
-        return json.getAsJsonArray(name).asList().stream().map(text -> PlainText.of(text.getAsString())).toList();
+        return json.getAsJsonArray(name).asList().stream()
+                .map(text -> PlainText.of(text.getAsString()))
+                .toList();
     }
 }

@@ -1,19 +1,23 @@
 package org.fulcrum.runtime.node.cli.job;
 
-import picocli.CommandLine.Command;
-import java.io.IOException;
 import com.google.gson.JsonObject;
-import org.fulcrum.runtime.node.socket.LocalClient;
+import java.io.IOException;
 import java.util.List;
-import org.fulcrum.runtime.node.cli.text.Verb;
-import picocli.CommandLine.Option;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
-
+import org.fulcrum.runtime.node.cli.text.Verb;
+import org.fulcrum.runtime.node.socket.LocalClient;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "resolve", description = "Decides about a frozen job whose move is in doubt, because the other machine has not returned.", footer = {
-    "", "Use --resume only if the other machine is off. Otherwise the job may run twice.", "Requires the role admin.",
-    "", "Examples:", "  fulcrum resolve j-k3v9x2mqa7fd --resume"})
+@Command(
+        name = "resolve",
+        description = "Decides about a frozen job whose move is in doubt, because the other machine has not returned.",
+        footer = {
+            "", "Use --resume only if the other machine is off. Otherwise the job may run twice.",
+                    "Requires the role admin.",
+            "", "Examples:", "  fulcrum resolve j-k3v9x2mqa7fd --resume"
+        })
 public final class ResolveVerb extends Verb {
     @Parameters(paramLabel = "JOB", description = "Id of the job.")
     private String job = "";
@@ -32,6 +36,11 @@ public final class ResolveVerb extends Verb {
         JsonObject request = request("job-resolve");
         request.addProperty("job", job);
         request.addProperty("decision", resume ? "resume" : "discard");
-        return show(node, request, "node", holder -> List.of("the copy of job " + job + " on " + holder.getAsString() + (resume ? " is resumed" : " is discarded")));
+        return show(
+                node,
+                request,
+                "node",
+                holder -> List.of("the copy of job " + job + " on " + holder.getAsString()
+                        + (resume ? " is resumed" : " is discarded")));
     }
 }

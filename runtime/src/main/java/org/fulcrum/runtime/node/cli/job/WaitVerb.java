@@ -1,21 +1,28 @@
 package org.fulcrum.runtime.node.cli.job;
 
-import java.util.concurrent.locks.LockSupport;
-import picocli.CommandLine.Command;
-import org.fulcrum.runtime.node.cli.text.Tables;
-import java.io.IOException;
 import com.google.gson.JsonObject;
-import org.fulcrum.runtime.node.socket.LocalClient;
+import java.io.IOException;
 import java.util.List;
-import org.fulcrum.runtime.node.cli.text.Verb;
+import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
-
+import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Verb;
+import org.fulcrum.runtime.node.socket.LocalClient;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "wait", description = "Waits for the end of a job on any node of this site, and ends with the status of the job.", footer = {
-    "", "The wait continues while the job moves, while its home does not answer, and while the local node restarts.",
-    "Exit status: that of the job, or 128 plus its signal; 1 unknown job; 69 job lost, or status unknown.",
-    "", "Examples:", "  fulcrum wait j-k3v9x2mqa7fd", "  fulcrum wait 4711"})
+@Command(
+        name = "wait",
+        description = "Waits for the end of a job on any node of this site, and ends with the status of the job.",
+        footer = {
+            "",
+            "The wait continues while the job moves, while its home does not answer, and while the local node restarts.",
+            "Exit status: that of the job, or 128 plus its signal; 1 unknown job; 69 job lost, or status unknown.",
+            "",
+            "Examples:",
+            "  fulcrum wait j-k3v9x2mqa7fd",
+            "  fulcrum wait 4711"
+        })
 public final class WaitVerb extends Verb {
     private static final long MIN_PAUSE_NANOS = 100_000_000;
     private static final long MAX_PAUSE_NANOS = 2_000_000_000;
@@ -70,6 +77,11 @@ public final class WaitVerb extends Verb {
         if (json()) {
             print(row);
         }
-        return row.get("status").isJsonNull() ? fail(ExitStatus.NO_NODE, "job " + Tables.text(row, "id") + " " + Tables.text(row, "state") + ": " + Tables.text(row, "detail")) : row.get("status").getAsInt();
+        return row.get("status").isJsonNull()
+                ? fail(
+                        ExitStatus.NO_NODE,
+                        "job " + Tables.text(row, "id") + " " + Tables.text(row, "state") + ": "
+                                + Tables.text(row, "detail"))
+                : row.get("status").getAsInt();
     }
 }

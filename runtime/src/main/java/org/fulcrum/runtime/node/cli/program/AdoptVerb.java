@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.node.cli.program;
 
-import picocli.CommandLine.Option;
-
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
@@ -9,6 +7,7 @@ import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -27,12 +26,16 @@ public final class AdoptVerb extends Verb {
     @Parameters(paramLabel = "PID", description = "Process id on this node.")
     private int pid;
 
-@Option(names = "--job", description = "Print the job of the process and its descendants; fail if they cannot be a job.") private boolean job;
+    @Option(
+            names = "--job",
+            description = "Print the job of the process and its descendants; fail if they cannot be a job.")
+    private boolean job;
 
     @Override
     protected int run(LocalClient node) throws IOException {
         JsonObject request = request("adopt");
-        request.addProperty("pid", pid); request.addProperty("job", job);
+        request.addProperty("pid", pid);
+        request.addProperty("job", job);
         JsonObject answer = node.ask(request, Verb::ignoreProgress);
         if (!isOk(answer)) {
             return printRefusal(answer);
@@ -40,7 +43,8 @@ public final class AdoptVerb extends Verb {
         if (json()) {
             print(answer);
         } else {
-            out().println(Tables.text(answer, "home") + ":" + Tables.text(answer, "pid") + (job ? " belongs to job " + Tables.text(answer, "job") : " is now a managed process"));
+            out().println(Tables.text(answer, "home") + ":" + Tables.text(answer, "pid")
+                    + (job ? " belongs to job " + Tables.text(answer, "job") : " is now a managed process"));
             out().flush();
         }
         return ExitStatus.DONE;

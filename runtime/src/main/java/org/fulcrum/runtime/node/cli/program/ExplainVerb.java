@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.node.cli.program;
 
-import picocli.CommandLine.Option;
-
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -13,6 +11,7 @@ import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -38,14 +37,20 @@ public final class ExplainVerb extends Verb {
     @Parameters(index = "1", arity = "0..1", paramLabel = "NODE|home|best", description = "Target of the move.")
     private @Nullable String to;
 
-    @Option(names = "--job", description = "Check a whole job. Name the job by its id or by one of its processes.") private boolean job;
+    @Option(names = "--job", description = "Check a whole job. Name the job by its id or by one of its processes.")
+    private boolean job;
 
-@Option(names = "--nohup", description = "With --job: free the job from terminals and pipes of its old home.") private boolean nohup;
+    @Option(names = "--nohup", description = "With --job: free the job from terminals and pipes of its old home.")
+    private boolean nohup;
 
-@Override
+    @Override
     protected int run(LocalClient node) throws IOException {
-        if (nohup && !job) { return fail(ExitStatus.USAGE, "--nohup requires --job"); }
-JsonObject request = request(job ? "job-explain" : "explain"); request.addProperty(job ? "job" : "process", process); request.addProperty("nohup", nohup);
+        if (nohup && !job) {
+            return fail(ExitStatus.USAGE, "--nohup requires --job");
+        }
+        JsonObject request = request(job ? "job-explain" : "explain");
+        request.addProperty(job ? "job" : "process", process);
+        request.addProperty("nohup", nohup);
         if (to != null) {
             request.addProperty("to", to);
         }

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  fulcrum migrate 4711 n2",
-            "  fulcrum migrate n3:4711 home", "  fulcrum migrate --job 4711 n2   n2 becomes the home of the whole job",
+            "  fulcrum migrate n3:4711 home",
+            "  fulcrum migrate --job 4711 n2   n2 becomes the home of the whole job",
             "  fulcrum migrate 4711 best --json",
             "  fulcrum migrate 4711 n2 --allow-cpu-mismatch   even if n2 lacks instructions that the program may use",
             "  fulcrum migrate 4711 n2 --no-wait   only order the move; `fulcrum top` shows its progress"
@@ -56,16 +57,24 @@ public final class MigrateVerb extends Verb {
             description = "Allow a target that lacks instructions the program may use. SIGILL may kill it there.")
     private boolean allowCpuMismatch;
 
-    @Option(names = "--job", description = "Give a whole job a new home. Name the job by its id or by one of its processes.") private boolean job;
+    @Option(
+            names = "--job",
+            description = "Give a whole job a new home. Name the job by its id or by one of its processes.")
+    private boolean job;
 
-@Option(names = "--nohup", description = "With --job: free the job from terminals and pipes of its old home.") private boolean nohup;
+    @Option(names = "--nohup", description = "With --job: free the job from terminals and pipes of its old home.")
+    private boolean nohup;
 
-private boolean progressShown;
+    private boolean progressShown;
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        if (nohup && !job) { return fail(ExitStatus.USAGE, "--nohup requires --job"); }
-JsonObject request = request(job ? "job-migrate" : "migrate"); request.addProperty(job ? "job" : "process", process); request.addProperty("nohup", nohup);
+        if (nohup && !job) {
+            return fail(ExitStatus.USAGE, "--nohup requires --job");
+        }
+        JsonObject request = request(job ? "job-migrate" : "migrate");
+        request.addProperty(job ? "job" : "process", process);
+        request.addProperty("nohup", nohup);
         request.addProperty("to", to);
         request.addProperty("wait", wait);
         request.addProperty("allowCpuMismatch", allowCpuMismatch);
@@ -81,7 +90,10 @@ JsonObject request = request(job ? "job-migrate" : "migrate"); request.addProper
             print(answer);
         }
         if (!answer.has("result")) {
-            return printText(job ? "move ordered; `fulcrum jobs` shows its state" : "move ordered; `fulcrum top` shows its progress");
+            return printText(
+                    job
+                            ? "move ordered; `fulcrum jobs` shows its state"
+                            : "move ordered; `fulcrum top` shows its progress");
         }
         JsonObject result = answer.getAsJsonObject("result");
         String text = (job ? "job " + Tables.text(answer, "job") : process) + " " + Tables.text(result, "text");

@@ -1,12 +1,11 @@
 package org.fulcrum.runtime.node.cli.program;
 
-import org.fulcrum.runtime.node.cli.job.JobsVerb;
-
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import org.fulcrum.runtime.node.cli.job.JobsVerb;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
@@ -42,12 +41,17 @@ public final class PsVerb extends Verb {
     @Option(names = "--lanes", description = "Show instead how local processes exchange messages.")
     private boolean lanes;
 
-@Option(names = "--tree", description = "Show the processes below their jobs.") private boolean tree;
+    @Option(names = "--tree", description = "Show the processes below their jobs.")
+    private boolean tree;
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        if (tree) { return lanes ? fail(ExitStatus.USAGE, "give either --tree or --lanes") : JobsVerb.printTree(this, node, all); }
-return lanes ? showLanes(node) : showProcesses(node);
+        if (tree) {
+            return lanes
+                    ? fail(ExitStatus.USAGE, "give either --tree or --lanes")
+                    : JobsVerb.printTree(this, node, all);
+        }
+        return lanes ? showLanes(node) : showProcesses(node);
     }
 
     private int showLanes(LocalClient node) throws IOException {

@@ -1,18 +1,17 @@
 package org.fulcrum.runtime.node.cli.text;
 
-import com.google.gson.JsonPrimitive;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.TimeUnit;
-
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.fulcrum.runtime.api.PlainText;
@@ -96,27 +95,29 @@ public abstract class Verb implements Callable<Integer> {
         return node.ask(request, progress);
     }
 
-    /** Sends a request that may be repeated, on a new connection. Tries for 2 min, because the node may be restarting. */
-public final JsonObject askAgain(JsonObject request) throws IOException {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-    while (!Thread.currentThread().isInterrupted()) {
-        boolean isLastTry = System.nanoTime() - deadline >= 0;
-        try (LocalClient node = LocalClient.connect(socket)) {
-            JsonObject answer = node.ask(request, Verb::ignoreProgress);
-            if (isLastTry || !new JsonPrimitive("busy").equals(answer.get("code"))) {
-                return answer;
+    /**
+     * Sends a request that may be repeated, on a new connection. Tries for 2 min, because the node may be restarting.
+     */
+    public final JsonObject askAgain(JsonObject request) throws IOException {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+        while (!Thread.currentThread().isInterrupted()) {
+            boolean isLastTry = System.nanoTime() - deadline >= 0;
+            try (LocalClient node = LocalClient.connect(socket)) {
+                JsonObject answer = node.ask(request, Verb::ignoreProgress);
+                if (isLastTry || !new JsonPrimitive("busy").equals(answer.get("code"))) {
+                    return answer;
+                }
+            } catch (IOException absent) {
+                if (isLastTry) {
+                    throw absent;
+                }
             }
-        } catch (IOException absent) {
-            if (isLastTry) {
-                throw absent;
-            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
         }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+        throw new IOException("interrupted");
     }
-    throw new IOException("interrupted");
-}
 
-/** Sends a request, and prints one field of the answer: as JSON, or as the lines that {@code format} returns. */
+    /** Sends a request, and prints one field of the answer: as JSON, or as the lines that {@code format} returns. */
     public final int show(
             LocalClient node, JsonObject request, String field, Function<JsonElement, List<String>> format)
             throws IOException {

@@ -1,0 +1,107 @@
+package org.fulcrum.runtime.node.jobs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.platform.NodeReading;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the order, the targets and the retries of a drain of jobs. */
+class JobDrainTest {
+    private static final JobDrainOrder PLAIN = new JobDrainOrder(false, Optional.empty());
+    private static final NodeReading IDLE = new NodeReading(2, 0, 1, 0, 0, 1L << 33, 1L << 33, 0, 0, 0, 0);
+
+    private final ScriptedJobMoves moves = new ScriptedJobMoves();
+    private final Shell shell = new Shell();
+    private final List<Runnable> started = new ArrayList<>();
+    private final AtomicLong clockMillis = new AtomicLong();
+    private final JobRegistry registry;
+    private final JobDrain drain;
+
+    JobDrainTest(@TempDir Path directory) throws IOException {
+        registry = new JobRegistry(directory, moves, "", _ -> {});
+        registry.start();
+        moves.onLeft = registry::left;
+        JobTargets targets = new JobTargets(() -> Stream.of("n2", "n3")
+                .map(name -> new JobTargets.Candidate(name, IDLE, false))
+                .toList());
+        drain = new JobDrain(new JobMover(registry, moves, targets, _ -> {}), started::add, clockMillis::get);
+    }
+
+    @AfterEach
+    void close() {
+        registry.close();
+        shell.close();
+    }
+
+    private String newJob() throws Exception {
+        return registry.findOrCreate(shell.start("sleep 60 & echo $!"), "", "sleep", _ -> "ann")
+                .id();
+    }
+
+    private void step() {
+        drain.startMoves(PLAIN, "root@n1");
+        started.forEach(Runnable::run);
+        started.clear();
+    }
+
+    @Test
+    void fourJobsLeaveAtOnceAndSpreadOverTargets() throws Exception {
+        for (int i = 0; i < 5; i++) {
+            newJob();
+        }
+        step();
+        assertEquals(List.of("n2", "n3", "n2", "n3"), moves.targets);
+        step();
+        assertEquals(List.of(), registry.running());
+    }
+
+    @Test
+    void refusalOfTargetLeadsToNextTarget() throws Exception {
+        newJob();
+        moves.refusalByNode.put("n2", Reason.blocker("no-memory", "full"));
+
+        assertEquals("n3", drain.plan(PLAIN).getFirst().to());
+        step();
+        assertEquals(List.of("n2", "n3"), moves.targets);
+    }
+
+    @Test
+    void obstacleOfJobIsListedAndTriedAgainLater() throws Exception {
+        String id = newJob();
+        moves.refusalByNode.put("n2", Reason.blocker("device", "uses a device"));
+        step();
+        step();
+        assertEquals(List.of("n2"), moves.targets);
+        assertEquals(Optional.of("refused: uses a device"), drain.obstacle(id));
+
+        moves.refusalByNode.clear();
+        clockMillis.set(1_000);
+        step();
+        assertEquals(List.of(), registry.running());
+    }
+
+    @Test
+    void deadlinePrefersMostComputedTimePerByte() {
+        JobSize large = new JobSize(1000, 1, 500);
+        JobSize valuable = new JobSize(100, 1, 400);
+        JobSize young = new JobSize(10, 1, 1);
+
+        assertEquals(
+                List.of(valuable, large, young),
+                Stream.of(young, large, valuable)
+                        .sorted(JobDrain.precedence(new JobDrainOrder(false, Optional.of(Instant.MAX))))
+                        .toList());
+    }
+}

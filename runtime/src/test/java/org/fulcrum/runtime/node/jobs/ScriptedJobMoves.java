@@ -1,0 +1,88 @@
+package org.fulcrum.runtime.node.jobs;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.move.job.JobHome;
+import org.fulcrum.runtime.move.job.JobMoves;
+
+/** Moves no process, but reports departures to its home. */
+public final class ScriptedJobMoves implements JobMoves {
+    public final Map<String, Reason> refusalByNode = new ConcurrentHashMap<>();
+    public final List<String> targets = new CopyOnWriteArrayList<>();
+    public final List<OpenMove> open = new CopyOnWriteArrayList<>();
+    public final List<String> relayed = new CopyOnWriteArrayList<>();
+    final Map<String, Integer> statusById = new ConcurrentHashMap<>();
+    volatile BiConsumer<Job, String> onLeft = (_, _) -> {};
+    private final Map<Integer, String> stubs = new ConcurrentHashMap<>();
+
+    @Override
+    public void start(JobHome home) {
+        onLeft = home::left;
+    }
+
+    @Override
+    public Verdict explain(Job job, Optional<String> node, Options options) {
+        return Verdict.of(node.map(refusalByNode::get).stream().toList(), 1, 1);
+    }
+
+    @Override
+    public MoveResult move(Job job, String node, Options options) {
+        targets.add(node);
+        Verdict verdict = explain(job, Optional.of(node), options);
+        if (!verdict.possible()) {
+            return new MoveResult.Refused(verdict.reasons());
+        }
+        stubs.put(job.firstPid(), job.id());
+        onLeft.accept(job, node);
+        return new MoveResult.Moved(new MoveCost("here", node, 1, 1, 1));
+    }
+
+    @Override
+    public List<OpenMove> openMoves() {
+        return List.copyOf(open);
+    }
+
+    @Override
+    public void resolve(String jobId, boolean resumes) throws OperatorException {
+        if (!open.removeIf(move -> move.job().id().equals(jobId))) {
+            throw new OperatorException("not-in-doubt", "not in doubt");
+        }
+    }
+
+    @Override
+    public OptionalInt waitStatus(Job job) {
+        Integer status = statusById.get(job.id());
+        return status == null ? OptionalInt.empty() : OptionalInt.of(status);
+    }
+
+    @Override
+    public List<String> scratchDirectories(Job job) {
+        return List.of();
+    }
+
+    @Override
+    public boolean owns(int pid) {
+        return stubs.containsKey(pid);
+    }
+
+    @Override
+    public Optional<String> jobOfStub(int pid) {
+        return Optional.ofNullable(stubs.get(pid));
+    }
+
+    @Override
+    public List<String> relayedJobs() {
+        return List.copyOf(relayed);
+    }
+}
