@@ -55,6 +55,8 @@ public record SiteJobs(Membership membership) {
     private JobSurvey survey(List<String> names, String id, Caller caller) {
         List<JobRow> rows = new ArrayList<>();
         Set<String> answered = new HashSet<>();
+        // A silent node may only be busy. It gets the full timeout before a job counts as unknown.
+        boolean isLastSearch = !id.isEmpty() && names.size() > 1;
         for (int from = 0; from < names.size(); from += MAX_ASKED_AT_ONCE) {
             Map<String, CompletableFuture<String>> pending = new HashMap<>();
             names.stream()
@@ -65,7 +67,9 @@ public record SiteJobs(Membership membership) {
             long startNanos = System.nanoTime();
             while (!pending.isEmpty()
                     && (id.isEmpty() || !hasRunningJob(rows))
-                    && (System.nanoTime() - startNanos < SILENT_TIMEOUT_NANOS || hasRecentNews(pending.keySet()))) {
+                    && (System.nanoTime() - startNanos < SILENT_TIMEOUT_NANOS
+                            || (isLastSearch && rows.isEmpty())
+                            || hasRecentNews(pending.keySet()))) {
                 CompletableFuture.anyOf(pending.values().toArray(CompletableFuture<?>[]::new))
                         .handle((_, _) -> true)
                         .completeOnTimeout(false, 200, TimeUnit.MILLISECONDS)
