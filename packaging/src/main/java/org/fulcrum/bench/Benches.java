@@ -59,7 +59,10 @@ final class Benches {
                     "full",
                     "drains, memory and CPU at rest with 256 and with 1,024 guests; takes 7 minutes",
                     nodes -> FullNodeBench.measure()),
-new NamedBench("jobs", "whole jobs: speed at a new home, the pause, and the drain of 64 jobs", nodes -> JobBench.measure()),
+            new NamedBench(
+                    "jobs",
+                    "whole jobs: speed at a new home, the pause, and the drain of 64 jobs",
+                    nodes -> JobBench.measure()),
             new NamedBench(
                     "console",
                     "the console's window with 1,000 nodes and 20,000 programs",

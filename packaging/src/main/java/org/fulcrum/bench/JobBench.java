@@ -1,16 +1,16 @@
 package org.fulcrum.bench;
 
-import java.nio.file.Files;
-import org.fulcrum.lab.Lab;
-import java.nio.file.Path;
-import com.google.gson.JsonPrimitive;
-import java.util.List;
-import org.fulcrum.bench.Measurement.Goal;
 import com.google.gson.JsonElement;
-import java.util.Map;
-import java.util.ArrayList;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.lab.Lab;
 
 /** Measures whole jobs that get new homes. */
 final class JobBench {
@@ -43,7 +43,17 @@ final class JobBench {
     /** Starts a worker with sleeping children. Returns its directory. */
     private Path start(String node, String name, int processes) throws IOException {
         Path directory = Files.createDirectory(lab.stateDirectory().resolve(name));
-        lab.exec(node, "env", "-C", directory.toString(), "sh", "-c", "mkfifo ask answer; fulcrum-run --name $0 -- bash -c \"$1\" >out 2>&1 &", name, WORKER).requireSuccess();
+        lab.exec(
+                        node,
+                        "env",
+                        "-C",
+                        directory.toString(),
+                        "sh",
+                        "-c",
+                        "mkfifo ask answer; fulcrum-run --name $0 -- bash -c \"$1\" >out 2>&1 &",
+                        name,
+                        WORKER)
+                .requireSuccess();
         double unusedSeconds = seconds(directory, "sleep 1d & ".repeat(processes - 1));
         return directory;
     }
@@ -57,13 +67,22 @@ final class JobBench {
 
     private String id(Path worker) {
         JsonPrimitive name = new JsonPrimitive(String.valueOf(worker.getFileName()));
-        return lab.json("n1", "jobs").getAsJsonArray().asList().stream().map(JsonElement::getAsJsonObject)
-                .filter(job -> name.equals(job.get("name"))).findFirst().orElseThrow().get("id").getAsString();
+        return lab.json("n1", "jobs").getAsJsonArray().asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .filter(job -> name.equals(job.get("name")))
+                .findFirst()
+                .orElseThrow()
+                .get("id")
+                .getAsString();
     }
 
     /** Moves a job, and returns its pause in milliseconds. */
     private double move(String id, String node) {
-        return lab.json("n1", "migrate", "--job", id, node).getAsJsonObject().getAsJsonObject("move").get("frozenMillis").getAsDouble();
+        return lab.json("n1", "migrate", "--job", id, node)
+                .getAsJsonObject()
+                .getAsJsonObject("cost")
+                .get("frozenMillis")
+                .getAsDouble();
     }
 
     private List<Measurement> speeds() throws IOException {
@@ -81,7 +100,8 @@ final class JobBench {
                 values[i] = seconds(moved, task.getValue());
                 baseline[i] = seconds(unmoved, task.getValue());
             }
-            rows.add(Measurement.withBaseline("job at a new home, " + task.getKey(), "s", values, "never moved", baseline, Goal.atMost(1.02)));
+            rows.add(Measurement.withBaseline(
+                    "job at a new home, " + task.getKey(), "s", values, "never moved", baseline, Goal.atMost(1.02)));
         }
         return rows;
     }
@@ -96,7 +116,8 @@ final class JobBench {
             values[i] = move(eight, node);
             baseline[i] = move(one, node);
         }
-        return Measurement.withBaseline("pause of a job of 8 small processes", "ms", values, "a job of one process", baseline, Goal.atMost(4));
+        return Measurement.withBaseline(
+                "pause of a job of 8 small processes", "ms", values, "a job of one process", baseline, Goal.atMost(4));
     }
 
     private Measurement drain() throws IOException {
@@ -109,9 +130,10 @@ final class JobBench {
         double seconds = (System.nanoTime() - start) / 1e9;
         lab.off("n1");
         for (Path worker : workers) {
-            lab.exec("n2", "env", "-C", worker.toString(), "sh", "-c", "echo >ask; cat answer").requireSuccess();
+            lab.exec("n2", "env", "-C", worker.toString(), "sh", "-c", "echo >ask; cat answer")
+                    .requireSuccess();
         }
-        return Measurement.withoutBaseline("drain of 64 jobs with 4 small processes each", "s", new Samples(seconds), Goal.atMost(90));
+        return Measurement.withoutBaseline(
+                "drain of 64 jobs with 4 small processes each", "s", new Samples(seconds), Goal.atMost(90));
     }
 }
-

@@ -143,7 +143,8 @@ class ProgramsUnderServiceTest {
                 fulcrum run -- sh -c 'echo $$ >pid; until [ -e go ]; do sleep 0.1; done
                   { hostname; cat /proc/self/oom_score_adj; grep NoNewPrivs /proc/self/status; } >/var/tmp/result' >out 2>&1
                 cat out /var/tmp/result""");
-        n1.run("until [ -s /srv/job/pid ]; do sleep 0.1; done; for n in n3 n2; do fulcrum migrate --job $(cat /srv/job/pid) $n; done");
+        n1.run(
+                "until [ -s /srv/job/pid ]; do sleep 0.1; done; for n in n3 n2; do fulcrum migrate --job $(cat /srv/job/pid) $n; done");
         n1.run("systemctl restart fulcrum");
         n2.run("systemctl stop fulcrum; touch /srv/job/go; systemctl start fulcrum");
         assertEquals("n2\n0\nNoNewPrivs:\t0\n", Lab.awaitResult(caller, TIMEOUT).requireSuccess());

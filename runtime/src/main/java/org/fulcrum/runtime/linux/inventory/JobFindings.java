@@ -31,11 +31,14 @@ public final class JobFindings {
     }
 
     /** Removes the blockers that an earlier examination has not found. */
-public void retainBlockersOf(JobFindings earlier) {
-processesByCause.keySet().removeIf(cause -> cause.severity() == Reason.Severity.BLOCKER && !earlier.processesByCause.containsKey(cause));
-}
+    public void retainBlockersOf(JobFindings earlier) {
+        processesByCause
+                .keySet()
+                .removeIf(cause ->
+                        cause.severity() == Reason.Severity.BLOCKER && !earlier.processesByCause.containsKey(cause));
+    }
 
-/** Returns the findings. */
+    /** Returns the findings. */
     public List<Reason> reasons() {
         List<Reason> reasons = new ArrayList<>();
         processesByCause.forEach((cause, pids) -> {

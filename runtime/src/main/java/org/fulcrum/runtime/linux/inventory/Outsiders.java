@@ -27,8 +27,8 @@ final class Outsiders {
         pids.addAll(ProcFs.numbersIn(Path.of("/proc")));
         Set<Integer> helpers = Set.copyOf(ProcFs.children(runtime));
         Map<Integer, Boolean> inJob = new HashMap<>(Map.of(0, false, 1, false));
-members.forEach(pid -> inJob.put(pid, true));
-pids.removeIf(pid -> pid == runtime || helpers.contains(pid) || descendsFromMember(pid, inJob));
+        members.forEach(pid -> inJob.put(pid, true));
+        pids.removeIf(pid -> pid == runtime || helpers.contains(pid) || descendsFromMember(pid, inJob));
         pids.stream()
                 .flatMap(pid -> Holder.allOf(pid).stream())
                 .forEach(holder -> holdersByLink
@@ -37,16 +37,16 @@ pids.removeIf(pid -> pid == runtime || helpers.contains(pid) || descendsFromMemb
     }
 
     /** A running job has new processes by now. */
-private static boolean descendsFromMember(int pid, Map<Integer, Boolean> known) {
-Boolean result = known.putIfAbsent(pid, false);
-if (result == null) {
-result = descendsFromMember(ProcFs.parent(pid).orElse(0), known);
-known.put(pid, result);
-}
-return result;
-}
+    private static boolean descendsFromMember(int pid, Map<Integer, Boolean> known) {
+        Boolean result = known.putIfAbsent(pid, false);
+        if (result == null) {
+            result = descendsFromMember(ProcFs.parent(pid).orElse(0), known);
+            known.put(pid, result);
+        }
+        return result;
+    }
 
-/** Returns the descriptors of outsiders for the same file, pipe or socket as a descriptor of the runtime. */
+    /** Returns the descriptors of outsiders for the same file, pipe or socket as a descriptor of the runtime. */
     List<Holder> holding(int fd) {
         String key = FileStatus.of(fd).key();
         return named(new Holder((int) ProcessHandle.current().pid(), fd).link()).stream()

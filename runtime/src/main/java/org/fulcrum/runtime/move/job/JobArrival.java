@@ -92,7 +92,7 @@ final class JobArrival implements AutoCloseable {
         }
     }
 
-    /** A later offer changes only the memory and the processor features. */
+    /** The last offer follows the first record. So a drain of this node either refuses the job or sees its move. */
     private boolean admit(JobMessage.Offer latest) throws IOException {
         promises.forEach(MemoryPromises.Promise::close);
         List<Reason> reasons =

@@ -121,11 +121,11 @@ final class JobExamination implements AutoCloseable {
         reasons.addAll(answer);
         boolean isAccepted = Verdict.of(answer, 0, 0).possible();
         Optional<JobFindings> earlier = Optional.empty();
-for (int attempt = 1; isAccepted && attempt <= ATTEMPTS; attempt++) {
+        for (int attempt = 1; isAccepted && attempt <= ATTEMPTS; attempt++) {
             try (Result result = examine(context.home().members(job), waitsForHashes && attempt == 1)) {
                 earlier.ifPresent(result.inventory().findings()::retainBlockersOf);
-earlier = Optional.of(result.inventory().findings());
-List<Reason> lasting = result.reasons().stream()
+                earlier = Optional.of(result.inventory().findings());
+                List<Reason> lasting = result.reasons().stream()
                         .filter(reason -> !isBusy(reason))
                         .toList();
                 if (attempt == ATTEMPTS || Verdict.of(lasting, 0, 0).possible()) {

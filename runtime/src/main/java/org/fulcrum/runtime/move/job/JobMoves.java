@@ -62,7 +62,4 @@ public interface JobMoves {
 
     /** Returns the id of the job for which a process of this node is the stub. */
     Optional<String> jobOfStub(int pid);
-
-    /** Returns the ids of the jobs that run elsewhere, but whose standard streams this node relays. */
-    List<String> relayedJobs();
 }

@@ -217,11 +217,6 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         return jobsByStub.isEmpty() ? Optional.empty() : Optional.ofNullable(jobsByStub.get(ProcessId.of(pid)));
     }
 
-    @Override
-    public List<String> relayedJobs() {
-        return List.of();
-    }
-
     /** Waits up to 30 s for moves in progress, because their jobs would stay frozen until the next runtime starts. */
     @Override
     public void close() {

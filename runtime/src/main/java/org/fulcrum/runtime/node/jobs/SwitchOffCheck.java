@@ -55,9 +55,7 @@ record SwitchOffCheck(
     /** Returns the needs that no move of a drain ends. */
     List<String> lastingNeeds() {
         List<String> needs = new ArrayList<>();
-        moves.relayedJobs()
-                .forEach(id ->
-                        needs.add("job " + id + ": runs elsewhere, but uses a terminal, pipe or file of this node"));
+
         calledJobs
                 .get()
                 .forEach(key -> needs.add("job of process " + key

@@ -21,7 +21,7 @@ public final class ScriptedJobMoves implements JobMoves {
     public final Map<String, Reason> refusalByNode = new ConcurrentHashMap<>();
     public final List<String> targets = new CopyOnWriteArrayList<>();
     public final List<OpenMove> open = new CopyOnWriteArrayList<>();
-    public final List<String> relayed = new CopyOnWriteArrayList<>();
+
     final Map<String, Integer> statusById = new ConcurrentHashMap<>();
     volatile BiConsumer<Job, String> onLeft = (_, _) -> {};
     private final Map<Integer, String> stubs = new ConcurrentHashMap<>();
@@ -79,10 +79,5 @@ public final class ScriptedJobMoves implements JobMoves {
     @Override
     public Optional<String> jobOfStub(int pid) {
         return Optional.ofNullable(stubs.get(pid));
-    }
-
-    @Override
-    public List<String> relayedJobs() {
-        return List.copyOf(relayed);
     }
 }
