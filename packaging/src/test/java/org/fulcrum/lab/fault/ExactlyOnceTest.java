@@ -134,6 +134,7 @@ class ExactlyOnceTest {
     }
 
     @Test
+    @SecondTier
     void readIsExecutedOnceWhenHomeRuntimeIsKilled() throws IOException, InterruptedException {
         Path pidFile = home.file("/tmp/reader.pid");
         lab.exec("n1", "mkfifo", "/tmp/in").requireSuccess();

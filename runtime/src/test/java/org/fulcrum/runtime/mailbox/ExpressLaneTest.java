@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -160,6 +161,7 @@ class ExpressLaneTest {
 
     /** Data that is lost with a connection is sent again over the next one. Each process checks all received data. */
     @Test
+    @SecondTier
     void putsContinueWhileRuntimesRestart() throws Exception {
         List<String> results = exchange(PUT_PROGRAM, PUTS, this::restartRuntimes);
         assertTrue(results.stream().allMatch(result -> result.endsWith(" lost")), results::toString);

@@ -28,6 +28,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.group.RelaySettings;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class ConnectorTest {
     }
 
     @Test
+    @SecondTier
     void connectingFailsIfNoSeedAnswers() throws IOException {
         // The socket does not listen, but it keeps other programs from listening on its port.
         try (Socket reserved = new Socket()) {

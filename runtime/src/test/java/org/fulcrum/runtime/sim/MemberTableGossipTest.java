@@ -10,6 +10,7 @@ import org.fulcrum.runtime.core.balance.Availability;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +45,7 @@ class MemberTableGossipTest {
      * older.
      */
     @Test
+    @SecondTier
     void bothModelsGiveSimilarResultsInLargerCluster() throws InvalidLineException {
         String scenario = """
                 nodes 64 cores 4

@@ -27,6 +27,7 @@ import org.fulcrum.runtime.core.balance.ProcessClass;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.SiteRules;
 import org.fulcrum.runtime.core.balance.Situation;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,6 +192,7 @@ class RecordingTest {
 
     /** A node can fail after any byte that it writes. */
     @Test
+    @SecondTier
     void truncatedFileIsReadUpToItsEnd() throws IOException {
         byte[] whole = Files.readAllBytes(recordHundredSeconds());
         byte[] beginning = Arrays.copyOf(whole, 3_000);

@@ -11,6 +11,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 
 class MetricsServerTest {
@@ -32,6 +33,7 @@ class MetricsServerTest {
     }
 
     @Test
+    @SecondTier
     void slowClientsAreLimitedAndDisconnected() throws IOException {
         String request = "GET /metrics HTTP/1.1\r\n\r\n";
         try (MetricsServer server = new MetricsServer(new InetSocketAddress(LOOPBACK, 0), () -> "a 1\n")) {
