@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.SettingsWatch;
@@ -34,6 +35,13 @@ public final class DeputyLoop {
 
     /** Maximum time that a result waits for signals that arrived before it, in nanoseconds. */
     private static final long SIGNALS_TIMEOUT_NANOS = 50_000_000;
+
+    /**
+     * The same while the listener waits for a processor. It has the program's priority, which is below the runtime's.
+     */
+    private static final long LISTENER_TIMEOUT_NANOS = 2_000_000_000;
+
+    private static final long LISTENER_POLL_NANOS = 100_000;
 
     /** Maximum time between the loss of a dying process's memory and the end of the process, in milliseconds. */
     private static final int DYING_TIMEOUT_MILLIS = 1000;
@@ -336,12 +344,19 @@ public final class DeputyLoop {
 
     /** Relays all signals that have arrived so far, so that the host gets them before the next result. */
     private void relaySignals() {
-        long deadline = System.nanoTime() + SIGNALS_TIMEOUT_NANOS;
+        long startNanos = System.nanoTime();
         boolean more = true;
-        while (more && signalRelay.isListening() && System.nanoTime() - deadline < 0) {
+        while (more && signalRelay.isListening()) {
+            long waitedNanos = System.nanoTime() - startNanos;
             boolean coming =
                     !signalfdSignals.isListenerAsleep() && (signalfdSignals.isSignalComing() || signalRelay.hasNext());
-            more = relaySignal() || coming;
+            boolean relayed = relaySignal();
+            boolean listenerIsLate = coming && !relayed && signalfdSignals.wasListenerRunnable();
+            more = (relayed || coming)
+                    && waitedNanos < (listenerIsLate ? LISTENER_TIMEOUT_NANOS : SIGNALS_TIMEOUT_NANOS);
+            if (listenerIsLate && waitedNanos > LISTENER_POLL_NANOS) {
+                LockSupport.parkNanos(LISTENER_POLL_NANOS); // the listener may need this thread's processor
+            }
         }
     }
 

@@ -149,6 +149,11 @@ final class SignalfdSignals implements AutoCloseable {
                 || (listener.pendingSignalMask() & SignalDescriptors.listenerMask(signalfdMask & ~released)) != 0;
     }
 
+    /** Returns whether the listener was running or ready to run at the last {@link #isSignalComing}. */
+    boolean wasListenerRunnable() {
+        return listener.running();
+    }
+
     /**
      * Leaves signals to the listener, because threads of the body want them.
      *
