@@ -10,6 +10,7 @@
 #define _GNU_SOURCE
 #include <err.h>
 #include <errno.h>
+#include <linux/keyctl.h>
 #include <linux/sched.h>
 #include <signal.h>
 #include <stddef.h>
@@ -115,6 +116,7 @@ int main(int argc, char **argv)
 	if (argc != 4 || strcmp(argv[1], "agent") != 0)
 		errx(EX_USAGE, "only the runtime uses this program; use `fulcrum migrate --job`");
 	setsid();
+	syscall(SYS_keyctl, KEYCTL_JOIN_SESSION_KEYRING, NULL); /* leaves the runtime's keys, if the kernel has keys */
 	/* A blocked SIGCHLD would stay pending in an agent that becomes a process of the job. */
 	sigfillset(&blocked);
 	sigdelset(&blocked, SIGCHLD);

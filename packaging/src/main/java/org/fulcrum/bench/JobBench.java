@@ -80,6 +80,7 @@ final class JobBench {
     private double move(String id, String node) {
         return lab.json("n1", "migrate", "--job", id, node)
                 .getAsJsonObject()
+                .getAsJsonObject("result")
                 .getAsJsonObject("cost")
                 .get("frozenMillis")
                 .getAsDouble();

@@ -41,6 +41,9 @@ final class Description {
             } catch (NoSuchFileException | AccessDeniedException ended) {
                 return List.of();
             } catch (IOException e) {
+                if (ProcFs.startTime(pid).isEmpty()) {
+                    return List.of();
+                }
                 throw new UncheckedIOException(e);
             }
         }

@@ -148,6 +148,15 @@ final class FileSources {
         if (file.status().type() != S_IFREG || file.has(Use.WRITTEN) && !file.isDeleted()) {
             return refuse(file, inventory, Obstacle.LOCAL_FILE, "exists only on this node");
         }
+        if (hasPath && equal.isEmpty() && file.has(Use.OPEN)) {
+            inventory
+                    .findings()
+                    .warn(
+                            Obstacle.LOCAL_FILE,
+                            file.pid(),
+                            "the target may lack " + path
+                                    + "; the open file is copied, but the job may fail to open it again");
+        }
         return equal.<JobFile>map(JobFile.Equal::new).orElseGet(() -> copyOf(file));
     }
 
