@@ -111,7 +111,7 @@ public final class TestSummary {
                 counts.failures(),
                 counts.errors(),
                 counts.skipped(),
-                passed ? "GREEN" : "RED");
+                passed && counts.failures() + counts.errors() == 0 ? "GREEN" : "RED");
     }
 
     private static String describe(Duration time) {
