@@ -11,6 +11,7 @@ import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.move.steps.FaultPoint;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +37,7 @@ class MaskedWaitsTest {
             watch = select.epoll()
             watch.register(0, select.EPOLLIN)
             epoll = watch.fileno()
+            seconds = lambda count: (ctypes.c_long * 2)(count, 0)
             print(os.getpid(), flush=True)
             for _ in range(3):
                 selected = ctypes.create_string_buffer(b"\\x01", 128)
@@ -72,7 +74,7 @@ class MaskedWaitsTest {
         Process program = start(call);
         int pid = Integer.parseInt(program.inputReader().readLine());
         for (Move move : MOVES) {
-            signalDuring(move, program, pid, nr);
+            signalDuring(move, program, pid, nr).finish();
             assertEquals("EINTR", program.inputReader().readLine(), move::toString);
             program.outputWriter().append('x').flush();
         }
@@ -88,9 +90,31 @@ class MaskedWaitsTest {
         Process program = start(call);
         int pid = Integer.parseInt(program.inputReader().readLine());
         for (Move move : MOVES) {
-            signalDuring(move, program, pid, nr);
+            signalDuring(move, program, pid, nr).finish();
             program.outputWriter().append('x').flush();
             assertEquals("1", program.inputReader().readLine(), move::toString);
+        }
+        assertEquals(0, program.waitFor());
+    }
+
+    /** The thread blocks the signal outside the call, so only the call can receive it. */
+    @SecondTier
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ppoll(polled, 1, seconds(3), NONE)                  | 271
+            epoll_pwait(epoll, event, 1, 3000, NONE)            | 281
+            epoll_pwait2(epoll, event, 1, seconds(3), NONE)     | 441
+            """)
+    void signalEndsAWaitWhoseTimeoutExpiresLaterInThePause(String call, int nr)
+            throws IOException, InterruptedException {
+        Process program = start("sigblock(1 << signal.SIGUSR1 - 1) * 0 + libc." + call);
+        int pid = Integer.parseInt(program.inputReader().readLine());
+        for (Move move : MOVES) {
+            HeldMove held = signalDuring(move, program, pid, nr);
+            Thread.sleep(Duration.ofSeconds(3));
+            held.finish();
+            assertEquals("EINTR", program.inputReader().readLine(), move::toString);
+            program.outputWriter().append('x').flush();
         }
         assertEquals(0, program.waitFor());
     }
@@ -99,7 +123,7 @@ class MaskedWaitsTest {
         return lab.startCommand("n1", "fulcrum", "run", "--no-auto", "--", "/usr/bin/python3", "-c", SCRIPT, call);
     }
 
-    private void signalDuring(Move move, Process program, int pid, int nr) throws IOException {
+    private HeldMove signalDuring(Move move, Process program, int pid, int nr) throws IOException {
         assertEquals("waiting", program.inputReader().readLine());
         String waitingNode = nr == Nr.RT_SIGSUSPEND ? move.source() : "n1"; // the other calls wait at home
         String findCall = "for p in $(pgrep -x python3); do cat /proc/$p/task/*/syscall; done | grep -q '^" + nr + " '";
@@ -111,6 +135,6 @@ class MaskedWaitsTest {
                         .contains("found"));
         HeldMove held = new HeldMove(lab, pid, move.target(), move.frozen());
         lab.exec("n1", "kill", "-USR1", Integer.toString(pid)).requireSuccess();
-        held.finish();
+        return held;
     }
 }

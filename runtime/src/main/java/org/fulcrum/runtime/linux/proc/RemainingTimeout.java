@@ -31,11 +31,17 @@ public final class RemainingTimeout {
      * timeout, or whose timeout the kernel does not write back.
      */
     public void shorten(int nr, long[] arguments, long waitedNanos) {
+        shorten(nr, arguments, waitedNanos, 0);
+    }
+
+    /** Like {@link #shorten(int, long[], long)}, but leaves at least {@code minNanos} of a longer timeout. */
+    public void shorten(int nr, long[] arguments, long waitedNanos, long minNanos) {
         switch (nr) {
-            case Nr.PPOLL, Nr.PSELECT6 -> shorten(arguments[selectTimeoutArgument(nr)], 1, waitedNanos);
-            case Nr.SELECT -> shorten(arguments[selectTimeoutArgument(nr)], MICRO_NANOS, waitedNanos);
-            case Nr.NANOSLEEP -> shorten(arguments[1], 1, waitedNanos);
-            case Nr.CLOCK_NANOSLEEP -> shorten((arguments[1] & TIMER_ABSTIME) == 0 ? arguments[3] : 0, 1, waitedNanos);
+            case Nr.PPOLL, Nr.PSELECT6 -> shortenAt(arguments[selectTimeoutArgument(nr)], 1, waitedNanos, minNanos);
+            case Nr.SELECT -> shortenAt(arguments[selectTimeoutArgument(nr)], MICRO_NANOS, waitedNanos, minNanos);
+            case Nr.NANOSLEEP -> shortenAt(arguments[1], 1, waitedNanos, minNanos);
+            case Nr.CLOCK_NANOSLEEP ->
+                shortenAt((arguments[1] & TIMER_ABSTIME) == 0 ? arguments[3] : 0, 1, waitedNanos, minNanos);
             default -> {}
         }
     }
@@ -49,7 +55,7 @@ public final class RemainingTimeout {
         };
     }
 
-    private void shorten(long address, long unitNanos, long waitedNanos) {
+    private void shortenAt(long address, long unitNanos, long waitedNanos, long minNanos) {
         if (address == 0 || memory.readTo(pid, address, time.address(), BYTES) < 0) {
             return;
         }
@@ -58,7 +64,9 @@ public final class RemainingTimeout {
         if (seconds < 0 || seconds > Long.MAX_VALUE / SECOND_NANOS / 2 || seconds == 0 && fraction == 0) {
             return;
         }
-        long left = remainingNanos(seconds, fraction * unitNanos, waitedNanos);
+        long left = Math.max(
+                Math.min(minNanos, seconds * SECOND_NANOS + fraction * unitNanos),
+                remainingNanos(seconds, fraction * unitNanos, waitedNanos));
         time.putLong(0, left / SECOND_NANOS);
         time.putLong(FRACTION_AT, left % SECOND_NANOS / unitNanos);
         // Ignore a failure for read-only memory, as the kernel does.

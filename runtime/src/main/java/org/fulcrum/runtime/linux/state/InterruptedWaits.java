@@ -73,8 +73,11 @@ public final class InterruptedWaits {
     private static Timeout timeoutOf(Registers r) {
         return switch ((int) (r.origRax() < 0 ? r.rax() : r.origRax())) {
             case Nr.POLL -> new Timeout(2, true);
-            case Nr.EPOLL_WAIT, Nr.EPOLL_PWAIT -> new Timeout(3, true);
-            case Nr.EPOLL_PWAIT2, Nr.SEMTIMEDOP -> new Timeout(3, false);
+            case Nr.EPOLL_WAIT -> new Timeout(3, true);
+            // With a timeout of 0, these two calls would ignore a pending signal that only their mask admits.
+            case Nr.EPOLL_PWAIT -> new Timeout(3, true, r.argument(4) == 0 ? 0 : MIN_SIGNAL_TIMEOUT_NANOS);
+            case Nr.EPOLL_PWAIT2 -> new Timeout(3, false, r.argument(4) == 0 ? 0 : MIN_SIGNAL_TIMEOUT_NANOS);
+            case Nr.SEMTIMEDOP -> new Timeout(3, false);
             case Nr.RT_SIGTIMEDWAIT -> new Timeout(2, false, MIN_SIGNAL_TIMEOUT_NANOS);
             case Nr.FUTEX -> (r.argument(1) & FUTEX_COMMAND) == FUTEX_WAIT ? new Timeout(3, false) : NONE;
             case Nr.NANOSLEEP -> r.argument(1) == 0 ? new Timeout(0, false) : NONE;
@@ -132,7 +135,10 @@ public final class InterruptedWaits {
         if (r.origRax() >= 0 && isTimed(r)) {
             shorten(r, elapsedNanos);
         } else if (r.origRax() >= 0) {
-            remainingTimeout.shorten((int) r.origRax(), r.arguments(), elapsedNanos);
+            boolean hasMask =
+                    r.origRax() == Nr.PPOLL && r.argument(3) != 0 || r.origRax() == Nr.PSELECT6 && r.argument(5) != 0;
+            remainingTimeout.shorten(
+                    (int) r.origRax(), r.arguments(), elapsedNanos, hasMask ? MIN_SIGNAL_TIMEOUT_NANOS : 0);
         }
     }
 
