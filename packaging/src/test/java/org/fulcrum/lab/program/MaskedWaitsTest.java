@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.fulcrum.lab.HeldMove;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.abi.Nr;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends a signal during each kind of move to a program that waits in a call with its own signal mask. */
 @ExtendWith(SharedLab.class)
@@ -117,6 +119,34 @@ class MaskedWaitsTest {
             program.outputWriter().append('x').flush();
         }
         assertEquals(0, program.waitFor());
+    }
+
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ppoll(polled, 1, seconds(3), NONE)",
+                "pselect(1, selected, None, None, seconds(3), NONE)",
+                "epoll_pwait(epoll, event, 1, 3000, NONE)"
+            })
+    void signalEndsAWaitEvenIfItReachesTheHostWithTheTimeout(String call) throws IOException, InterruptedException {
+        Process program = start("sigblock(1 << signal.SIGUSR1 - 1) * 0 + libc.getchar() * 0 + libc." + call);
+        String pid = program.inputReader().readLine();
+        assertEquals("waiting", program.inputReader().readLine());
+        lab.fulcrum("n1", "migrate", pid, "n2").requireSuccess();
+        program.outputWriter().append('x').flush();
+        String findCall = "grep -qE '^(270|271|281) ' /proc/" + pid + "/syscall";
+        Waits.until(
+                "the call waits",
+                TIMEOUT,
+                () -> lab.exec("n1", "sh", "-c", findCall).status() == 0);
+        NodeRuntime host = new NodeRuntime(lab, "n2");
+        host.pause();
+        lab.exec("n1", "kill", "-USR1", pid).requireSuccess();
+        Thread.sleep(Duration.ofSeconds(3));
+        host.resume();
+        assertEquals("EINTR", program.inputReader().readLine());
+        lab.exec("n1", "kill", pid).requireSuccess();
     }
 
     private Process start(String call) {

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.guest.running;
 
 import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.guest.pending.MaskedWaits;
 import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
@@ -30,5 +31,15 @@ final class InterruptedCalls {
         maskedWaits.interrupted(call);
         int code = timeoutNanos > 0 ? Errno.ERESTARTNOHAND : call.rule().interruptedResult();
         pendingCalls.answerRestart(call.hostTid(), call.notification(), -code);
+    }
+
+    /** Returns whether a pending signal ends a wait with a signal mask. With a timeout of 0, epoll ignores signals. */
+    boolean noticesSignals(PendingCall call) {
+        return switch (call.nr()) {
+            case Nr.EPOLL_PWAIT -> (int) call.arguments()[3] != 0;
+            case Nr.EPOLL_PWAIT2 -> !remainingTimeout.isZero(call.arguments()[3]);
+            case Nr.PPOLL, Nr.PSELECT6 -> true;
+            default -> false;
+        };
     }
 }

@@ -48,7 +48,8 @@ final class SignalCalls implements CallHandler {
 
     @Override
     public boolean onResult(PendingCall call, CallResult result) {
-        boolean interrupted = result.value() == 0 && signals.interruptAtTimeout(call);
+        boolean interrupted =
+                result.value() == 0 && interruptedCalls.noticesSignals(call) && signals.interruptAtTimeout(call);
         if (interrupted) {
             interruptedCalls.answer(call, 0);
         }

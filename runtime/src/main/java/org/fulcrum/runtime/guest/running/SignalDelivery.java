@@ -2,6 +2,8 @@ package org.fulcrum.runtime.guest.running;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.guest.link.HomeLink;
@@ -45,6 +47,10 @@ public final class SignalDelivery {
     private final PendingCalls pendingCalls;
     private final Notifications notifications;
     private final AtomicInteger undelivered = new AtomicInteger();
+
+    /** Numbers of the signals from home that are not in the queue of the body yet. */
+    private final Queue<Integer> arriving = new ConcurrentLinkedQueue<>();
+
     private long lastNumber;
     private volatile long signalfdSignals;
     private volatile long lastSignalNanos = System.nanoTime() - NEW_CALL_CHECK_NANOS;
@@ -67,6 +73,7 @@ public final class SignalDelivery {
      * @param info siginfo of the signal
      */
     public void receive(long number, byte[] info) {
+        arriving.add(SignalInfo.signal(info));
         undelivered.incrementAndGet();
         body.tracer().post(() -> {
             try {
@@ -75,6 +82,7 @@ public final class SignalDelivery {
                     deliver(info);
                 }
             } finally {
+                arriving.remove();
                 undelivered.decrementAndGet();
                 home.trySend(Frames.SIGNAL_QUEUED, number, new byte[0]);
             }
@@ -296,14 +304,17 @@ public final class SignalDelivery {
     }
 
     /**
-     * Handles a call for which the home node found nothing ready before the timeout. If the mask of a ppoll(2) or
-     * pselect(2) admits a pending signal, this signal still interrupts the call (fs/select.c, do_poll). In contrast,
-     * epoll does not check for signals after its timeout.
+     * Handles a call for which the home node found nothing ready before the timeout. If the mask of the call admits a
+     * signal that has arrived, this signal still interrupts the call. Its cancellation may have been slower than the
+     * timeout.
      *
      * @return whether the call is interrupted and must be answered with a restart code, such as ERESTARTNOHAND
      */
     boolean interruptAtTimeout(PendingCall call) {
-        if (!admitsPendingSignal(call)) {
+        Long mask = call.mask();
+        boolean admitsArriving =
+                mask != null && arriving.stream().anyMatch(signal -> (Signals.bit(signal) & ~mask) != 0);
+        if (!admitsArriving && !admitsPendingSignal(call)) {
             return false;
         }
         body.tracer().post(() -> tracing.interrupt(call.hostTid()));

@@ -55,6 +55,13 @@ public final class RemainingTimeout {
         };
     }
 
+    /** Returns whether the process has a struct timespec of 0 at an address. */
+    public boolean isZero(long address) {
+        return memory.readTo(pid, address, time.address(), BYTES) >= 0
+                && time.getLong(0) == 0
+                && time.getLong(FRACTION_AT) == 0;
+    }
+
     private void shortenAt(long address, long unitNanos, long waitedNanos, long minNanos) {
         if (address == 0 || memory.readTo(pid, address, time.address(), BYTES) < 0) {
             return;
