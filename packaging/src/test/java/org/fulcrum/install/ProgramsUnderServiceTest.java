@@ -138,10 +138,11 @@ class ProgramsUnderServiceTest {
 
     @Test
     void movedJobRunsOutsideTheSandboxAndSurvivesBothServices() {
+        n1.run("install -d -o alice /srv/job");
         Process caller = lab.startCommand("n1", "runuser", "alice", "-c", """
-                mkdir /srv/job; cd /srv/job; exec </dev/null
+                cd /srv/job; exec </dev/null
                 fulcrum run -- sh -c 'echo $$ >pid; until [ -e go ]; do sleep 0.1; done
-                  { hostname; cat /proc/self/oom_score_adj; grep NoNewPrivs /proc/self/status; } >/var/tmp/result' >out 2>&1
+                  { hostname; cat /proc/self/oom_score_adj; grep NoNewPrivs /proc/self/status; } >/var/tmp/result' >>out 2>&1
                 cat out /var/tmp/result""");
         n1.run(
                 "until [ -s /srv/job/pid ]; do sleep 0.1; done; for n in n3 n2; do fulcrum migrate --job $(cat /srv/job/pid) $n; done");

@@ -5,6 +5,7 @@ public final class ProcessFlags {
     public static final int CLONE_NEWTIME = 0x80;
     public static final int CLONE_NEWNS = 0x2_0000;
     public static final int CLONE_NEWIPC = 0x800_0000;
+    public static final int CLONE_NEWUSER = 0x1000_0000;
     public static final int CLONE_NEWPID = 0x2000_0000;
     public static final int MS_NOSUID = 2;
     public static final int MS_NODEV = 4;

@@ -2,10 +2,12 @@ package org.fulcrum.runtime.linux.job;
 
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWPID;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWTIME;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUSER;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_BIND;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NODEV;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
@@ -32,6 +34,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.inventory.ScratchListing;
@@ -65,13 +68,24 @@ public final class NewFamily implements AutoCloseable {
         births = FamilyPlan.of(image.family(), image.firstPid());
         births.forEach(birth -> usedPids.add(birth.process().pid()));
         image.members().forEach(member -> member.settings().threads().forEach(thread -> usedPids.add(thread.tid())));
-        Clocks.Reading offsets = Clocks.offsetsFor(clocks);
-        root.require("creating a time namespace", Nr.UNSHARE, CLONE_NEWTIME);
-        root.write(
-                "/proc/self/timens_offsets",
-                offsetLine("monotonic", offsets.monotonic()) + offsetLine("boottime", offsets.boot()));
+        enterTimeNamespace(root, Clocks.offsetsFor(clocks));
         keeper = root.fork(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWIPC, 0, SIGCHLD);
         agents.put(FamilyPlan.KEEPER, keeper);
+    }
+
+    /** As for a body, the namespace belongs to a new user namespace. So a node in a container needs no CAP_SYS_TIME. */
+    private static void enterTimeNamespace(Agent root, Clocks.Reading offsets) {
+        String action = "creating a time namespace";
+        try (Agent creator = root.fork(CLONE_NEWUSER, 0, SIGCHLD);
+                DescriptorPool pool = new DescriptorPool()) {
+            creator.require(action, Nr.UNSHARE, CLONE_NEWTIME);
+            creator.write(
+                    "/proc/self/timens_offsets",
+                    offsetLine("monotonic", offsets.monotonic()) + offsetLine("boottime", offsets.boot()));
+            int namespace = pool.add(
+                    creator.take(creator.require(action, Nr.OPEN, "/proc/self/ns/time_for_children", O_RDONLY)));
+            root.require(action, Nr.SETNS, root.give(namespace), CLONE_NEWTIME);
+        }
     }
 
     private static String offsetLine(String clock, long nanos) {
