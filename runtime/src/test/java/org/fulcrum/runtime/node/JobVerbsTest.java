@@ -19,13 +19,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class JobVerbsTest {
     @Test
-    void drainWaitsForJobInDoubtAndForRelayedJobAlsoAfterRestart(@TempDir Path directory) throws Exception {
+    void drainWaitsForJobInDoubtAndForMovingJobAlsoAfterRestart(@TempDir Path directory) throws Exception {
         try (SmallCluster cluster = new SmallCluster(directory).start("n1").start("n2")) {
             cluster.awaitAllSeeEachOther("n1", "n2");
             ScriptedJobMoves moves = cluster.jobMoves("n1");
             moves.open.add(new JobMoves.OpenMove(
                     new Job("j-a", "", "sh", 0, "root", 0, 2, 77, 1, 76), "n3", Optional.of("n3 is silent")));
-            moves.relayed.add("j-b");
+            JobMoves.OpenMove moving =
+                    new JobMoves.OpenMove(new Job("j-b", "", "sh", 0, "root", 0, 2, 79, 1, 78), "n3", Optional.empty());
+            moves.open.add(moving);
 
             SmallCluster.Said drain = cluster.verb("n2", "drain", "n1", "--jobs", "--wait", "--deadline", "1s");
             assertEquals(1, drain.status());
@@ -38,14 +40,14 @@ class JobVerbsTest {
             assertEquals(2, cluster.verb("n2", "kill", "-NONE", "j-a").status());
             assertEquals(2, cluster.verb("n2", "resolve", "j-a").status());
             assertEquals(0, cluster.verb("n2", "resolve", "j-a", "--discard").status());
-            assertEquals(List.of(), moves.open);
+            assertEquals(List.of(moving), moves.open);
 
             cluster.stop("n1");
             cluster.start("n1");
             Await.until(
                     "the next runtime continues the drain",
                     () -> cluster.verb("n1", "nodes", "--json").out().contains("job j-b"));
-            moves.relayed.clear();
+            moves.open.clear();
             assertEquals(
                     0, cluster.verb("n1", "drain", "n1", "--jobs", "--wait").status());
         }
