@@ -148,7 +148,7 @@ public final class NodeViews {
         return ProcessKey.parse(id, "").orElseThrow(() -> new IllegalStateException("no process key: " + id));
     }
 
-    private static ProcessClass processClass(ProcessTerms terms) {
+    static ProcessClass processClass(ProcessTerms terms) {
         return switch (terms.kind()) {
             case URGENT -> ProcessClass.URGENT;
             case NORMAL -> ProcessClass.NORMAL;

@@ -81,6 +81,19 @@ final class PendingPlacement {
         return key;
     }
 
+    /** Returns a text that is equal for siblings. Empty for a program that a launcher has started. */
+    Optional<String> kindOfChild() {
+        return launcher.isPresent()
+                ? Optional.empty()
+                : ProcFs.executable(key.pid())
+                        .map(program -> ProcFs.status(key.pid(), "NSpgid").orElse("") + program);
+    }
+
+    /** Returns the processor time that a process has used on this node. */
+    static long totalMillis(ProcessKey process) {
+        return ProcFs.cpuTicks(process.pid()) * 1_000 / ProcFs.TICKS_PER_SECOND;
+    }
+
     boolean requestedByUser() {
         return requestedByUser;
     }

@@ -72,6 +72,7 @@ public final class Placement implements AutoCloseable {
     private final LongSupplier nanoClock;
     private final BlockingQueue<PendingPlacement> arrivals = new LinkedBlockingQueue<>(MAX_WAITING);
     private final List<PendingPlacement> waiting = new ArrayList<>();
+    private final SiblingLengths siblings = new SiblingLengths();
     private final Set<ProcessKey> leaving = ConcurrentHashMap.newKeySet();
     private final Thread thread = Thread.ofPlatform().daemon().name("placement").unstarted(this::run);
 
@@ -132,7 +133,7 @@ public final class Placement implements AutoCloseable {
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                if (waiting.isEmpty()) {
+                if (waiting.isEmpty() && !siblings.isWatching()) {
                     waiting.add(arrivals.take());
                 }
                 step();
@@ -152,6 +153,10 @@ public final class Placement implements AutoCloseable {
         Map<ProcessKey, ProcessStatus> homes =
                 engine.homeProcesses().stream().collect(Collectors.toMap(ProcessStatus::key, home -> home));
         boolean settled = inputs.estimates().areSettled();
+        siblings.update(
+                key -> Optional.ofNullable(homes.get(key)).map(ProcessStatus::residency),
+                PendingPlacement::totalMillis,
+                nanoClock.getAsLong());
         List.copyOf(waiting).forEach(program -> check(program, Optional.ofNullable(homes.get(program.key())), settled));
     }
 
@@ -183,9 +188,27 @@ public final class Placement implements AutoCloseable {
                                 program.key().toString(), "it is still loading its files", LOADING_STAY_MILLIS);
                 yield false;
             }
-            case READY -> (settled || !program.isPostponed()) && place(program, assumedProcess(home.orElseThrow()));
+            case READY ->
+                !endsSoon(program)
+                        && (settled || !program.isPostponed())
+                        && place(program, assumedProcess(home.orElseThrow()));
             case DONE -> true;
         };
+    }
+
+    private boolean endsSoon(PendingPlacement program) {
+        boolean endsSoon = program.kindOfChild()
+                .filter(kind -> siblings.endsSoon(
+                        program.key(), kind, PendingPlacement.totalMillis(program.key()), nanoClock.getAsLong()))
+                .isPresent();
+        if (endsSoon) {
+            inputs.estimates()
+                    .addShortStayReason(
+                            program.key().toString(),
+                            "it will probably end soon, like its siblings",
+                            LOADING_STAY_MILLIS);
+        }
+        return endsSoon;
     }
 
     /** Returns false if the decision is postponed. */

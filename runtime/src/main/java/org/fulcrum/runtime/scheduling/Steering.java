@@ -189,7 +189,7 @@ public final class Steering {
      * Returns the reason for a move as one line. The text continues a sentence that begins with the name of the
      * process.
      */
-    private static String describe(Decision d) {
+    static String describe(Decision d) {
         String gain = d.gainSeconds() > 0
                 ? String.format(Locale.ROOT, ", saves %.1f s for a move of %.2f s", d.gainSeconds(), d.moveSeconds())
                 : "";

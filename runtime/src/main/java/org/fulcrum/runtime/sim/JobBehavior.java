@@ -5,7 +5,7 @@ package org.fulcrum.runtime.sim;
  *
  * @param forkSeconds work between two forks, in seconds; each fork brings the job home; infinite if it never forks
  * @param libraryBytes size of the mapped files that other nodes lack; each move transfers them
- * @param isScript whether short children do the job's work; the balance then leaves the job at home
+ * @param isScript whether short children do the job's work; the balance then moves the job only as a whole
  * @param hasBestHome whether the node that the policy chooses at the start becomes the job's home node
  */
 record JobBehavior(double forkSeconds, long libraryBytes, boolean isScript, boolean hasBestHome) {

@@ -11,8 +11,10 @@ import org.fulcrum.runtime.core.balance.AdmissionRule;
 import org.fulcrum.runtime.core.balance.Availability;
 import org.fulcrum.runtime.core.balance.Balance;
 import org.fulcrum.runtime.core.balance.BestNode;
+import org.fulcrum.runtime.core.balance.Cause;
 import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.DrainPlanner;
+import org.fulcrum.runtime.core.balance.JobAutomation;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
 import org.fulcrum.runtime.core.balance.Pace;
@@ -71,8 +73,9 @@ final class OpportunityCost implements Policy {
         if (!parameters.automation().placesProcesses()) {
             return job.node();
         }
-        ProcessView process =
-                new SimProcess(job, cluster.nodes().get(job.node()).spec, cluster.now()).view(cluster.now());
+        ProcessView process = new SimProcess(
+                        job, cluster.nodes().get(job.node()).spec, cluster.now(), JobAutomation.NONE)
+                .view(cluster.now());
         Optional<String> best = BestNode.place(
                         cluster.measured(job.node()),
                         process,
@@ -126,6 +129,11 @@ final class OpportunityCost implements Policy {
                 .filter(p -> p.id().equals(decision.process()))
                 .findFirst()
                 .orElseThrow();
+        if (process.movesWhole
+                && decision.cause() != Cause.DRAIN
+                && !JobAutomation.pays(decision, cluster.settings().parameters())) {
+            return;
+        }
         ProcessView view = process.view(cluster.now());
         int to = cluster.nodeNumber(decision.to());
         boolean forItsGain = switch (decision.cause()) {

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.sim;
 
 import org.fulcrum.runtime.core.balance.HomeStay;
+import org.fulcrum.runtime.core.balance.JobAutomation;
 import org.fulcrum.runtime.core.balance.ProcessView;
 
 /**
@@ -11,8 +12,14 @@ final class SimProcess {
     /** Memory of a process directly after its start, in bytes. */
     static final long FIRST_BYTES = 8_000_000;
 
-    final JobGenerator.Job job;
-    final Scenario.Node home;
+    /** A job whose calls home would take this time per second of work moves as a whole. */
+    private static final double MANY_CALLS_SECONDS = 0.25;
+
+    /** Whether a move gives the job a new home. */
+    final boolean movesWhole;
+
+    JobGenerator.Job job;
+    Scenario.Node home;
     private final String id;
     int node;
     boolean moving;
@@ -28,7 +35,9 @@ final class SimProcess {
 
     double endedAt = Double.NaN;
 
-    SimProcess(JobGenerator.Job job, Scenario.Node home, double now) {
+    SimProcess(JobGenerator.Job job, Scenario.Node home, double now, JobAutomation jobMoves) {
+        movesWhole = jobMoves.allows(job.behavior().hasBestHome())
+                && (job.behavior().isScript() || job.homeSecondsPerSecond() >= MANY_CALLS_SECONDS);
         this.job = job;
         this.home = home;
         id = home.name() + ":" + job.number();
@@ -56,11 +65,11 @@ final class SimProcess {
                 job.kind(),
                 job.cpu(),
                 bytesToMove(),
-                job.homeSecondsPerSecond(),
+                movesWhole ? 0 : job.homeSecondsPerSecond(),
                 workDone,
                 residentMillis,
                 stayReason(residentMillis),
-                job.mayLeaveSite());
+                job.mayLeaveSite() && !movesWhole);
     }
 
     long bytesToMove() {
@@ -76,7 +85,7 @@ final class SimProcess {
     }
 
     private String stayReason(long residentMillis) {
-        if (isAway()) {
+        if (isAway() || movesWhole) {
             return "";
         }
         return job.behavior().isScript() ? HomeStay.CHILDREN_WORK : HomeStay.reason(homecomings, residentMillis);

@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.core.balance.Availability;
 import org.fulcrum.runtime.core.balance.Decision;
+import org.fulcrum.runtime.core.balance.JobAutomation;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
 import org.fulcrum.runtime.core.balance.Pace;
@@ -190,7 +191,12 @@ final class Simulation {
         process.moves++;
         nodeChanged(from);
         double throughput = settings().linkBytesPerSecond() / from.movesInFlight;
-        schedule(now + Pace.FIXED_MOVE_SECONDS + process.bytesToMove() / throughput, () -> {
+        if (process.movesWhole) {
+            process.job = process.job.with(process.job.number(), to);
+            process.home = target.spec;
+        }
+        double extraSeconds = process.movesWhole ? JobAutomation.EXTRA_MOVE_SECONDS : 0;
+        schedule(now + extraSeconds + Pace.FIXED_MOVE_SECONDS + process.bytesToMove() / throughput, () -> {
             from.movesInFlight--;
             target.arriving.remove(process);
             process.moving = false;
@@ -222,7 +228,8 @@ final class Simulation {
         if (job.behavior().hasBestHome()) {
             job = job.with(number, startNode);
         }
-        SimProcess process = new SimProcess(job, nodes.get(job.node()).spec, now);
+        SimProcess process = new SimProcess(
+                job, nodes.get(job.node()).spec, now, settings().parameters().jobMoves());
         processes.add(process);
         arrive(process, nodes.get(startNode));
         if (job.bytes() > process.bytes) {

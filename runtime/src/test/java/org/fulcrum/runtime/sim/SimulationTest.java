@@ -171,6 +171,13 @@ class SimulationTest {
     }
 
     @Test
+    void scriptsGetNewHomesIfThePolicyAllowsIt() throws InvalidLineException {
+        Outcome o = runText("nodes 3\nbalance jobMoves all\njobs 3 on n1 at 5s length 100s script", "ours");
+        assertEquals(2, o.moves(), o.log()::toString);
+        assertEquals(110, o.seconds(), 5);
+    }
+
+    @Test
     void missingLibrariesKeepAShortJobAtHome() throws InvalidLineException {
         String jobs = "nodes 2\nlink 100MB/s\njobs 2 on n1 length 5s";
         assertEquals(1, runText(jobs, "ours").moves());

@@ -18,6 +18,7 @@ package org.fulcrum.runtime.core.balance;
  * @param room max part of a target's memory that may be in use after a process has arrived, from 0 to 1; not above
  *     {@code memoryThreshold}
  * @param freshMillis max age of reports that are used for decisions, in milliseconds
+ * @param jobMoves the jobs that may get a new home automatically
  */
 public record Parameters(
         Automation automation,
@@ -29,7 +30,8 @@ public record Parameters(
         double memoryThreshold,
         double memoryStall,
         double room,
-        long freshMillis) {
+        long freshMillis,
+        JobAutomation jobMoves) {
     /** Default settings. */
     public static final Parameters DEFAULT = of(Automation.FULL, Aggressiveness.BALANCED);
 
@@ -62,7 +64,23 @@ public record Parameters(
                 0.9,
                 0.1,
                 0.85,
-                10_000);
+                10_000,
+                JobAutomation.BEST);
+    }
+
+    Parameters with(JobAutomation level) {
+        return new Parameters(
+                automation,
+                hysteresis,
+                margin,
+                payback,
+                residencyMillis,
+                movesInFlight,
+                memoryThreshold,
+                memoryStall,
+                room,
+                freshMillis,
+                level);
     }
 
     private static void checkRange(String name, double value, double min, double max) {

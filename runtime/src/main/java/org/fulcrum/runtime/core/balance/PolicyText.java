@@ -51,7 +51,11 @@ public final class PolicyText {
 
     private static Parameters set(Parameters p, String name, String value) {
         if (name.equals("aggressiveness")) {
-            return Parameters.of(p.automation(), Aggressiveness.ofLevel(Integer.parseInt(value)));
+            return Parameters.of(p.automation(), Aggressiveness.ofLevel(Integer.parseInt(value)))
+                    .with(p.jobMoves());
+        }
+        if (name.equals("jobMoves")) {
+            return p.with(JobAutomation.parse(value));
         }
         if (name.equals("automation")) {
             return withAutomation(p, automation(value));
@@ -65,7 +69,7 @@ public final class PolicyText {
         BiFunction<Parameters, Double, Parameters> number = NUMBER_SETTERS.get(name);
         if (number == null) {
             throw new IllegalArgumentException("no parameter is named '" + name
-                    + "'; the parameters are automation, aggressiveness, detached, forbidden, "
+                    + "'; the parameters are automation, aggressiveness, detached, forbidden, jobMoves, "
                     + String.join(", ", NUMBER_SETTERS.keySet()));
         }
         return number.apply(p, Double.valueOf(value));
@@ -121,7 +125,8 @@ public final class PolicyText {
                 p.memoryThreshold(),
                 p.memoryStall(),
                 p.room(),
-                p.freshMillis());
+                p.freshMillis(),
+                p.jobMoves());
     }
 
     private static Parameters withMemorySettings(
@@ -136,7 +141,8 @@ public final class PolicyText {
                 threshold,
                 stall,
                 room,
-                fresh);
+                fresh,
+                p.jobMoves());
     }
 
     /** Converts a value to a whole number and refuses all others. A simple cast would change NaN to 0, and 2.7 to 2. */

@@ -1,0 +1,199 @@
+package org.fulcrum.runtime.scheduling;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.cluster.message.HomeReport;
+import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.core.balance.Balance;
+import org.fulcrum.runtime.core.balance.Decision;
+import org.fulcrum.runtime.core.balance.JobAutomation;
+import org.fulcrum.runtime.core.balance.KnownNode;
+import org.fulcrum.runtime.core.balance.Parameters;
+import org.fulcrum.runtime.core.balance.ProcessView;
+import org.fulcrum.runtime.core.balance.Situation;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.ProcStat;
+import org.fulcrum.runtime.log.LogEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives new homes to jobs that fork or make many calls, one job at a time. The balance sees such a job as one process.
+ * Thread-safe.
+ */
+public final class JobSteering {
+    private static final Logger LOG = LoggerFactory.getLogger(JobSteering.class);
+    private static final long MIN_INTERVAL_MILLIS = 800;
+    /** Min time between two rounds, as a multiple of the time that the measurements take. */
+    private static final long SLEEP_PER_WORK = 10;
+
+    private final BalanceInputs inputs;
+    private final Jobs jobs;
+    private final LongSupplier clockMillis;
+    private final AtomicBoolean running = new AtomicBoolean();
+    private final Map<String, JobActivity> activities = new HashMap<>();
+    private volatile long nextRoundMillis;
+
+    /** A job of this node, with its processes. */
+    public record Candidate(String id, int firstPid, Set<Integer> members) {}
+
+    /** The jobs of this node. */
+    public interface Jobs {
+        /** Returns the jobs that may move automatically. */
+        List<Candidate> candidates(JobAutomation automation);
+
+        /** Moves a job, and waits for the result. */
+        MoveResult move(String id, String node, String reason) throws OperatorException;
+    }
+
+    /** Creates the steering of a node. */
+    public JobSteering(BalanceInputs inputs, Jobs jobs, LongSupplier clockMillis) {
+        this.inputs = inputs;
+        this.jobs = jobs;
+        this.clockMillis = clockMillis;
+        nextRoundMillis = clockMillis.getAsLong();
+    }
+
+    /** Starts a round on another thread, if a round is due and a move could help. */
+    public void update(NodeReport own) {
+        Parameters parameters = inputs.parameters().get();
+        if (own.homes().isEmpty()
+                || !own.availability().isOpen()
+                || !parameters.automation().movesProcesses()
+                || clockMillis.getAsLong() < nextRoundMillis) {
+            return;
+        }
+        double maxSpeed = otherNodes().stream()
+                .mapToDouble(known -> known.node().speed())
+                .max()
+                .orElse(0);
+        if (!Balance.canSkipDecision(NodeViews.nodeView(own), maxSpeed, false, parameters)
+                && running.compareAndSet(false, true)) {
+            Thread.ofPlatform().daemon().name("job steering").start(() -> {
+                try {
+                    runRound(own, parameters);
+                } finally {
+                    running.set(false);
+                }
+            });
+        }
+    }
+
+    private List<KnownNode> otherNodes() {
+        return inputs.otherNodes(inputs.rows().get());
+    }
+
+    private void runRound(NodeReport own, Parameters parameters) {
+        long startMillis = clockMillis.getAsLong();
+        List<Candidate> candidates = jobs.candidates(parameters.jobMoves());
+        activities.keySet().retainAll(candidates.stream().map(Candidate::id).collect(Collectors.toSet()));
+        List<ProcessView> views =
+                candidates.stream().flatMap(job -> measure(job, own).stream()).toList();
+        nextRoundMillis =
+                startMillis + Math.max(MIN_INTERVAL_MILLIS, SLEEP_PER_WORK * (clockMillis.getAsLong() - startMillis));
+        if (own.homes().stream()
+                .anyMatch(home ->
+                        home.residency() != Residency.AT_HOME && home.node().equals(inputs.self()))) {
+            return; // the load still includes a process that leaves
+        }
+
+        Situation situation = new Situation(
+                NodeViews.nodeView(own),
+                views,
+                otherNodes(),
+                0,
+                inputs.partnerSites().rules(inputs.rows().get()),
+                RandomGenerator.getDefault().nextDouble());
+        Balance.decide(situation, parameters).stream()
+                .filter(decision -> JobAutomation.pays(decision, parameters))
+                .findFirst()
+                .ifPresent(decision -> carryOut(
+                        decision,
+                        views.stream()
+                                .filter(job -> job.id().equals(decision.process()))
+                                .findFirst()
+                                .orElseThrow()));
+    }
+
+    /** Returns the job as one process; empty if its processes must move one by one, or not at all. */
+    private Optional<ProcessView> measure(Candidate job, NodeReport own) {
+        Map<Integer, JobActivity.Sample> samples = new HashMap<>();
+        job.members()
+                .forEach(pid -> ProcStat.of(pid)
+                        .ifPresent(stat -> samples.put(pid, new JobActivity.Sample(stat, ProcFs.readsAndWrites(pid)))));
+        JobActivity activity = activities.computeIfAbsent(job.id(), _ -> new JobActivity());
+        activity.update(samples);
+        List<HomeReport> managed = own.homes().stream()
+                .filter(home -> job.members().contains(home.pid()))
+                .toList();
+        if (!activity.forks() && !activity.callsOften()
+                || inputs.estimates().stayReason(job.id()).isPresent()
+                || managed.stream()
+                        .anyMatch(home -> home.residency() != Residency.AT_HOME
+                                || !home.terms().automatic())) {
+            return Optional.empty();
+        }
+        // A job that needs more than one node gains only if its processes spread.
+        if (activity.callsOften()
+                && activity.demand() <= Math.ceil(own.reading().cpuCount())) {
+            managed.forEach(home -> inputs.estimates()
+                    .addShortStayReason(
+                            inputs.self() + ":" + home.pid(),
+                            "its job reads and writes much, and moves as a whole",
+                            Steering.AVERAGE_MILLIS));
+        }
+        return managed.stream()
+                .filter(home -> home.pid() == job.firstPid())
+                .findFirst()
+                .map(first -> new ProcessView(
+                        job.id(),
+                        inputs.self(),
+                        inputs.site(),
+                        Integer.toString(first.uid()),
+                        NodeViews.processClass(first.terms()),
+                        activity.demand(),
+                        job.members().stream().mapToLong(ProcFs::privateBytes).sum(),
+                        0,
+                        activity.workedSeconds(),
+                        first.aliveMillis(),
+                        "",
+                        false));
+    }
+
+    private void carryOut(Decision decision, ProcessView job) {
+        String why = Steering.describe(decision);
+        LOG.info(
+                LogEvent.MOVE_DECIDED,
+                "moving job {} to {}: it {}; {}",
+                job.id(),
+                decision.to(),
+                why,
+                decision.reasons());
+        inputs.estimates().sending(decision.to(), job);
+        boolean hasMoved = false;
+        try {
+            hasMoved = jobs.move(job.id(), decision.to(), why).succeeded();
+        } catch (OperatorException inDoubt) {
+            LOG.debug("the move of job {} has not ended", job.id(), inDoubt);
+        } finally {
+            if (hasMoved) {
+                inputs.estimates().sent(decision.to(), job);
+            } else {
+                inputs.estimates().notSent(job.id());
+                inputs.estimates().addStayReason(job.id(), "its last move has failed");
+            }
+            // The load of this node includes the job's ended children for this time.
+            nextRoundMillis = clockMillis.getAsLong() + Steering.AVERAGE_MILLIS;
+        }
+    }
+}
