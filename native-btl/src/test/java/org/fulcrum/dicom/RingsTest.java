@@ -20,6 +20,7 @@ import org.fulcrum.postal.ring.RingConsumer;
 import org.fulcrum.postal.ring.RingException;
 import org.fulcrum.postal.ring.RingMemory;
 import org.fulcrum.postal.ring.RingProducer;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -33,7 +34,7 @@ class RingsTest {
     private static final Path VECTORS = Path.of("../postal/src/test/resources/org/fulcrum/postal/ring/rings.txt")
             .toAbsolutePath();
     private static final int RING_BYTES = 1 << 16;
-    private static final long MESSAGES = 200_000;
+    private static final long MESSAGES = TestRun.quickOrFull(20_000, 200_000);
 
     private final Path directory;
 
