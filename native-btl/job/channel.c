@@ -60,6 +60,11 @@ void channel_wait_without_timeout(void)
 	set_timeout(0);
 }
 
+void channel_cut(void)
+{
+	shutdown(peer, SHUT_RDWR);
+}
+
 void channel_close(void)
 {
 	close(peer);

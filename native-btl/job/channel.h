@@ -38,6 +38,11 @@ enum frame_type {
 	FRAME_STOPPED = 74,
 	FRAME_EXITED = 75,
 	FRAME_GROUP_SIGNAL = 76,
+
+	/* Frames that prepare the switch-off of either node. */
+	FRAME_DETACH = 77,
+	FRAME_DETACHED = 78,
+	FRAME_MOVED = 79,
 };
 
 /* How the job gets a standard stream. */
@@ -81,6 +86,9 @@ bool channel_accept(const char key[TLS_KEY_BYTES]);
 void channel_wait_without_timeout(void);
 
 void channel_close(void);
+
+/* Ends the connection. Other threads may still use it. */
+void channel_cut(void);
 
 /* Sends a frame. Returns false with errno. */
 bool channel_send(enum frame_type type, int64_t number, const void *payload, size_t length);

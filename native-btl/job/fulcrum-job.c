@@ -46,6 +46,7 @@ static struct job_start start;
 static int job_fds[STREAMS] = {-1, -1, -1};
 static pid_t job, group;
 static _Atomic bool job_ended;
+static _Atomic bool is_detached; /* the job outlives the connection */
 
 static void append(struct texts *list, const char *text)
 {
@@ -233,6 +234,46 @@ static void start_relay(int stream, int fd)
 		relay_from(stream, fd, start.is_pipe[stream] ? READ_WRITES : READ_LINES, close_pipe);
 }
 
+/* Returns false if the job still needs its caller for an output. */
+static bool free_output(int stream, const char *job_id)
+{
+	static int file = -1;
+	char name[64];
+
+	snprintf(name, sizeof(name), "fulcrum-%.32s.out", job_id);
+	if (file < 0)
+		file = open(name, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+	if (file >= 0)
+		relay_divert(stream, file);
+	return file >= 0 && !relay_awaits_peer(stream);
+}
+
+/* Prepares for the switch-off of the caller's node, if the job's streams allow it. */
+static void detach(bool nohup, const char *job_id)
+{
+	for (int stream = STREAMS - 1; stream >= 0; stream--)
+		if (relay_is_open(stream) && (!nohup || (stream != STDIN_FILENO && !free_output(stream, job_id))))
+			return;
+	if (relay_is_open(STDIN_FILENO))
+		relay_stop(STDIN_FILENO);
+	is_detached = true;
+	channel_send(FRAME_DETACHED, 0, NULL, 0);
+}
+
+/* The runtime sends its signal when the job has left this drained node. The caller then ends the connection. */
+static void *release_caller_at_drain(void *unused)
+{
+	for (;;) {
+		await_drain();
+		relay_await_end(STDOUT_FILENO, 0);
+		relay_await_end(STDERR_FILENO, 0);
+		if (is_detached) /* the caller's node may be off */
+			_exit(EXIT_SUCCESS);
+		channel_send(FRAME_MOVED, 0, NULL, 0);
+	}
+	return unused;
+}
+
 static void run_job(int launcher, const char *socket)
 {
 	int pipes[STREAMS];
@@ -254,12 +295,19 @@ static void run_job(int launcher, const char *socket)
 		if (pipes[stream] >= 0)
 			start_relay(stream, pipes[stream]);
 	start_thread(report_end, NULL);
+	start_thread(release_caller_at_drain, NULL);
 	while ((frame = channel_receive()) != NULL) {
 		if (frame->type == FRAME_SIGNAL || frame->type == FRAME_GROUP_SIGNAL)
 			kill(frame->type == FRAME_SIGNAL ? job : -group, (int)frame->number);
+		if (frame->type == FRAME_DETACH)
+			detach(frame->number != 0, frame->payload);
 		relay_handle(frame);
 	}
-	if (!job_ended) { /* fulcrum-run was killed, or its node is gone */
+	if (is_detached) {
+		waitid(P_PID, (id_t)job, &(siginfo_t){0}, WEXITED | WNOWAIT);
+		relay_await_end(STDOUT_FILENO, 0);
+		relay_await_end(STDERR_FILENO, 0);
+	} else if (!job_ended) { /* fulcrum-run was killed, or its node is gone */
 		kill(-group, SIGKILL);
 		kill(-job, SIGKILL); /* the job may have made a group of its own */
 	}

@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <pthread.h>
 #include <semaphore.h>
+#include <signal.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sysexits.h>
@@ -25,9 +26,11 @@ static struct stream {
 	sem_t received; /* posted for each frame of the peer */
 	_Atomic bool peer_closed;
 	_Atomic int write_error;
+	_Atomic int file; /* receives the data instead of the peer, unless it is 0 */
+	_Atomic bool awaits_peer;
 	pthread_mutex_t lock; /* held during each read and write, and for the next four fields */
 	pthread_cond_t changed;
-	bool ended;
+	_Atomic bool ended;
 	int64_t written_bytes; /* by this side, or by the peer */
 	struct reader reader;
 	size_t length;
@@ -98,16 +101,29 @@ static size_t read_payload(struct stream *stream)
 	return length < 0 ? 0 : (size_t)length;
 }
 
+static bool write_frame(struct stream *stream);
+
+/* Gives the next payload to the peer or to the file. Returns false at the end. */
+static bool pass_on(struct stream *stream)
+{
+	stream->length = read_payload(stream);
+	stream->awaits_peer = true; /* before the check of the file, which another thread may set */
+	if (stream->file != 0 && stream->length > 0) {
+		stream->awaits_peer = false;
+		return write_frame(stream);
+	}
+	if (!channel_send(FRAME_DATA, stream - streams, stream->data, stream->length) || stream->length == 0)
+		return false;
+	await(&stream->received);
+	stream->awaits_peer = false;
+	return true;
+}
+
 static void *send_data(void *argument)
 {
 	struct stream *stream = argument;
 
-	while (!stream->peer_closed) {
-		size_t length = read_payload(stream);
-
-		if (!channel_send(FRAME_DATA, stream - streams, stream->data, length) || length == 0)
-			break;
-		await(&stream->received);
+	while (!stream->peer_closed && pass_on(stream)) {
 		pthread_mutex_lock(&stream->lock);
 		stream->written_bytes = stream->reader.read_bytes - (int64_t)stream->reader.rest_bytes;
 		pthread_cond_broadcast(&stream->changed);
@@ -122,7 +138,7 @@ static bool write_piece(struct stream *stream, const char *piece, size_t length)
 	for (size_t done = 0; done < length;) {
 		pthread_mutex_lock(&stream->lock);
 		errno = EPIPE;
-		ssize_t written = stream->ended ? -1 : write(stream->fd, piece + done, length - done);
+		ssize_t written = stream->ended ? -1 : write(stream->file ?: stream->fd, piece + done, length - done);
 
 		if (written > 0) {
 			done += (size_t)written;
@@ -237,6 +253,33 @@ void relay_await_end(int number, int seconds)
 		error = seconds == 0 ? pthread_cond_wait(&stream->changed, &stream->lock)
 				     : pthread_cond_timedwait(&stream->changed, &stream->lock, &deadline);
 	pthread_mutex_unlock(&stream->lock);
+}
+
+bool relay_is_open(int stream)
+{
+	return streams[stream].started && !streams[stream].ended;
+}
+
+bool relay_awaits_peer(int stream)
+{
+	return streams[stream].awaits_peer;
+}
+
+void relay_divert(int stream, int file)
+{
+	streams[stream].file = file;
+}
+
+bool await_drain(void)
+{
+	siginfo_t info;
+	sigset_t drain;
+
+	sigemptyset(&drain);
+	sigaddset(&drain, SIGPWR);
+	while (sigwaitinfo(&drain, &info) < 0 || info.si_code != SI_QUEUE)
+		;
+	return info.si_int != 0;
 }
 
 int64_t relay_stop(int stream)

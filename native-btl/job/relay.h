@@ -26,6 +26,18 @@ bool relay_flush(int stream);
 /* Waits for the end of a stream, at most `seconds` unless that is 0. Returns at once if the stream is not relayed. */
 void relay_await_end(int stream, int seconds);
 
+/* Returns true if a stream is relayed and has not ended. */
+bool relay_is_open(int stream);
+
+/* Returns true if the peer has not confirmed the last data of a stream. */
+bool relay_awaits_peer(int stream);
+
+/* Writes the further data of a stream to a file, instead of sending it. */
+void relay_divert(int stream, int file);
+
+/* Waits for the signal with which the runtime reports a drain of its node. Returns true for --nohup. */
+bool await_drain(void);
+
 /* Stops a stream for good, and returns the number of bytes written. */
 int64_t relay_stop(int stream);
 

@@ -14,7 +14,7 @@ struct job_report {
 	bool output_continues; /* false if fulcrum-run must end the relay */
 };
 
-/* Relays for the job NODE:PID. Receives signal numbers from fulcrum-run over `socket`, and sends reports. */
+/* Relays for the job NODE:PID. Receives each siginfo_t from fulcrum-run over `socket`, and sends reports. */
 _Noreturn void run_relay_process(const struct job_start *start, const char *name, int socket);
 
 #endif

@@ -14,11 +14,11 @@
 #include <unistd.h>
 
 #include "../self/conversation.h"
+#include "caller_node.h"
 #include "relay.h"
 #include "relay_process.h"
 #include "streams.h"
 
-#define ANNOUNCE_TIMEOUT_MILLIS 20000
 #define SOCKET_POLL_SECONDS 2
 
 static const char *job_name;
@@ -32,28 +32,15 @@ static void *forward_signals(void *unused)
 	sigfillset(&all);
 	sigdelset(&all, SIGCHLD);
 	for (;;) {
-		int number = sigwaitinfo(&all, NULL);
+		siginfo_t info;
+		int number = sigwaitinfo(&all, &info);
 
 		if (number == SIGTSTP || number == SIGTTIN || number == SIGTTOU || number == SIGCONT)
 			stop_requested = number != SIGCONT;
 		if (number > 0)
-			send(relay_socket, &number, sizeof(number), MSG_NOSIGNAL);
+			send(relay_socket, &info, sizeof(info), MSG_NOSIGNAL);
 	}
 	return unused;
-}
-
-static bool announce_job(void)
-{
-	char request[160], buffer[4096];
-	int length = snprintf(request, sizeof(request), "{\"verb\":\"started\",\"process\":\"%s\"}\n", job_name);
-	struct conversation connection;
-	const char *answer;
-
-	if (!conversation_open(&connection, buffer, sizeof(buffer), ANNOUNCE_TIMEOUT_MILLIS))
-		return false;
-	answer = conversation_send(&connection, request, (size_t)length) ? conversation_receive(&connection) : NULL;
-	conversation_close(&connection);
-	return answer != NULL && json_true(answer, "\"ok\"");
 }
 
 /* Reports the job to the local node for `fulcrum ps`, and again to each restarted runtime, which has a new socket. */
@@ -65,7 +52,7 @@ static void *keep_job_announced(void *unused)
 	for (;; sleep(SOCKET_POLL_SECONDS))
 		if (stat(conversation_socket_path(), &socket) == 0 &&
 		    memcmp(&known, &socket.st_ctim, sizeof(known)) != 0 &&
-		    announce_job())
+		    node_announce(job_name))
 			known = socket.st_ctim;
 	return unused;
 }

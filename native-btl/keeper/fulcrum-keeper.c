@@ -4,8 +4,8 @@
  *   fulcrum-keeper agent PID FD   executes system calls for the runtime PID, over that runtime's socket FD
  *   fulcrum-keeper stub JOB MASK  stands in for a job at its first home (stub.c)
  *
- * The runtime builds a job from agents: one becomes the keeper, and one becomes each process. An agent ends when its
- * socket closes. So an unfinished job disappears with the runtime.
+ * The runtime builds a job from agents: they become the keeper, the processes and the pumps (pump.c). An agent ends
+ * when its socket closes. So an unfinished job disappears with the runtime.
  */
 #define _GNU_SOURCE
 #include <err.h>
@@ -23,11 +23,12 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "pump.h"
 #include "stub.h"
 
 /* These numbers are also in Agent.java. */
 enum { CHANNEL = 0, DATA_BYTES = 64 << 10 };
-enum { ORDER_ADDRESS = -1, ORDER_FORK = -2, ORDER_KEEP = -3 };
+enum { ORDER_ADDRESS = -1, ORDER_FORK = -2, ORDER_KEEP = -3, ORDER_PUMP = -4 };
 
 /* A request. The answer has the same size, with the result in place of the number. */
 static struct message {
@@ -94,7 +95,7 @@ static void serve(void)
 			result = (long)message.data;
 		else if (number == ORDER_FORK)
 			result = fork_agent((uint64_t)a[0], (pid_t)a[1], (int)a[2], (int)a[3]);
-		else if (number != ORDER_KEEP)
+		else if (number >= 0)
 			result = syscall(number, a[0], a[1], a[2], a[3], a[4], a[5]);
 		if (number == ORDER_FORK && result == 0)
 			continue;
@@ -103,6 +104,8 @@ static void serve(void)
 			return;
 		if (number == ORDER_KEEP)
 			keep((pid_t)a[0], (int)a[1]);
+		if (number == ORDER_PUMP)
+			pump_run((struct pump){a[0] != 0, a[1], (pid_t)a[2], (const char *)a[3]});
 	}
 }
 

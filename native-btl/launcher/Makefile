@@ -18,7 +18,7 @@ $(OUT)/fulcrum-run: ../self/conversation.c ../self/conversation.h numpy_version.
 # fulcrum-run and fulcrum-job are the two ends of a job with another home node.
 JOB := $(addprefix ../job/,channel.c reader.c relay.c shared_files.c tls.c) $(wildcard ../job/*.h)
 $(OUT)/fulcrum-run $(OUT)/fulcrum-job: LDLIBS += -lssl -lcrypto
-$(OUT)/fulcrum-run: $(addprefix ../job/,relay_process.c remote_start.c stand_in.c streams.c) $(JOB)
+$(OUT)/fulcrum-run: $(addprefix ../job/,caller_node.c relay_process.c remote_start.c stand_in.c streams.c) $(JOB)
 $(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
 

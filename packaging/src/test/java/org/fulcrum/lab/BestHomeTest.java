@@ -41,34 +41,12 @@ class BestHomeTest {
     @BeforeAll
     void prepare() {
         lab.exec("n1", "mkdir", "-m", "777", shared.toString()).requireSuccess();
-        openOnly("n2");
+        OpenNodes.openOnly(lab, "n2");
     }
 
     @AfterAll
     void down() {
         lab.close();
-    }
-
-    private void openOnly(String open) {
-        SharedLab.NODES.forEach(node -> lab.fulcrum(node, node.equals(open) ? "undrain" : "cordon", node)
-                .requireSuccess());
-        for (String node : SharedLab.NODES) {
-            Waits.until(
-                    node + " knows the open node",
-                    TIMEOUT,
-                    () -> openNodes(node).equals(List.of(open)));
-        }
-    }
-
-    private List<String> openNodes(String asked) {
-        return lab.json(asked, "nodes").getAsJsonArray().asList().stream()
-                .map(JsonElement::getAsJsonObject)
-                .filter(node -> node.getAsJsonObject("standing")
-                        .get("state")
-                        .getAsString()
-                        .equals("OPEN"))
-                .map(node -> node.get("name").getAsString())
-                .toList();
     }
 
     /** Returns a command that runs a script in the shared directory. {@code $RUN} starts a job. */
@@ -233,12 +211,12 @@ class BestHomeTest {
 
     @Test
     void nodeAcceptsJobsOfRootOnlyIfConfigured() {
-        openOnly("n3");
+        OpenNodes.openOnly(lab, "n3");
         try {
             assertStartsHere("$RUN hostname", "n3 starts jobs of root only with run.accept=all");
             assertEquals("n3", output("setpriv --reuid=65534 --regid=65534 --clear-groups $RUN hostname"));
         } finally {
-            openOnly("n2");
+            OpenNodes.openOnly(lab, "n2");
         }
     }
 
@@ -311,7 +289,7 @@ class BestHomeTest {
                         .map(JsonElement::getAsJsonObject)
                         .anyMatch(p -> p.get("home").getAsString().equals("n2")
                                 && p.get("pid").getAsString().equals(pid)));
-        openOnly("n3");
+        OpenNodes.openOnly(lab, "n3");
         try {
             Waits.until(
                     "the job can move",
@@ -321,7 +299,7 @@ class BestHomeTest {
                     .requireSuccess()
                     .contains("from n2 to n3"));
         } finally {
-            openOnly("n2");
+            OpenNodes.openOnly(lab, "n2");
         }
         job.outputWriter().append("still here\n").close();
         assertEquals("still here", job.inputReader().readLine());

@@ -1,10 +1,12 @@
 package org.fulcrum.lab.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -146,6 +148,30 @@ class JobFaultsTest {
             lab.on("n1");
             lab.fulcrum("n1", "undrain", "n1").requireSuccess();
             assertEndsOnlyOn("n2", job);
+        }
+    }
+
+    @Test
+    void localTmpdirKeepsAJobUntilItIsAScratchDirectory() throws IOException {
+        List<String> nodes = List.of("n1", "n2");
+        Path disk = Files.createDirectory(lab.stateDirectory().resolve("disk"));
+        nodes.forEach(node ->
+                lab.exec(node, "mount", "-t", "tmpfs", "disk", disk.toString()).requireSuccess());
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                "TMPDIR=" + disk + " $JOB >out 2>&1",
+                "f=$(mktemp); hostname >$f; " + ScriptJob.PAUSE + "cat $f; hostname")) {
+            assertTrue(job.migrate("n2").errors().contains("run.scratch"));
+            for (String node : nodes) {
+                Files.writeString(
+                        new NodeRuntime(lab, node).configFile(),
+                        "\nrun.scratch=" + disk + "/\n",
+                        StandardOpenOption.APPEND);
+                lab.fulcrum(node, "reload").requireSuccess();
+            }
+            job.moveTo("n2");
+            job.finish().requireSuccess();
+            assertEquals("n1\nn2", job.text("out"));
         }
     }
 }

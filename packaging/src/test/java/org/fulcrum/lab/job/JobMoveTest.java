@@ -44,7 +44,7 @@ class JobMoveTest {
     void jobKeepsEverythingThatItHoldsThroughTwoMoves() throws IOException {
         try (ScriptJob job = new ScriptJob(
                 lab,
-                "$JOB >out 2>&1; echo $?; cat /tmp/result",
+                "$JOB 2>&1 | cat >out; echo $PIPESTATUS; cat /tmp/result",
                 "/usr/bin/python3 holdings.py; s=$?; hostname >/tmp/result; exit $s")) {
             job.moveTo("n2");
             job.moveTo("n3");
@@ -163,7 +163,6 @@ class JobMoveTest {
     @SecondTier
     @ParameterizedTest
     @CsvSource(delimiter = '#', textBlock = """
-            setpriv --no-new-privs $JOB                # true                          # no_new_privs
             unshare --user --map-current-user $JOB     # true                          # namespaces
             flock lock $JOB                            # true                          # has a lock that a process outside
             exec 7>shared; $JOB                        # true                          # descriptor 7

@@ -36,6 +36,11 @@ final class ScriptJob implements AutoCloseable {
      * Starts a shell that calls the job as {@code $JOB}. Returns when the script has created the file {@code ready}.
      */
     ScriptJob(Lab lab, String call, String script) throws IOException {
+        this(lab, "here", call, script);
+    }
+
+    /** Also sets the option {@code --home}. */
+    ScriptJob(Lab lab, String home, String call, String script) throws IOException {
         this.lab = lab;
         directory = Files.createTempDirectory(lab.stateDirectory(), "job");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -54,7 +59,7 @@ final class ScriptJob implements AutoCloseable {
                 "--default-signal",
                 "-C",
                 directory.toString(),
-                "JOB=fulcrum run --name " + name + " -- bash job.sh",
+                "JOB=fulcrum run --home " + home + " --name " + name + " -- bash job.sh",
                 "setsid",
                 "-w",
                 "bash",
@@ -90,6 +95,10 @@ final class ScriptJob implements AutoCloseable {
                 .map(JsonElement::getAsJsonObject)
                 .filter(job -> new JsonPrimitive(value).equals(job.get(key)))
                 .findFirst();
+    }
+
+    String home() {
+        return listed("n3", "id", id).orElseThrow().get("home").getAsString();
     }
 
     /** Waits until n3 lists the job with a state. */

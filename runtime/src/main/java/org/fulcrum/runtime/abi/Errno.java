@@ -7,6 +7,8 @@ public final class Errno {
     /** Permission denied. */
     public static final int EACCES = 13;
 
+    /** Not a directory. */
+    public static final int ENOTDIR = 20;
     /** Too many open files. */
     public static final int EMFILE = 24;
 

@@ -30,7 +30,6 @@ public final class FileControl {
     public static final int SPLICE_F_NONBLOCK = 2;
     public static final int F_WRLCK = 1;
     public static final int F_UNLCK = 2;
-    public static final int F_SETFD = 2;
     public static final int F_SETLK = 6;
     public static final int F_OFD_GETLK = 36;
     public static final int F_OFD_SETLK = 37;
@@ -44,7 +43,6 @@ public final class FileControl {
     public static final int TIOCSWINSZ = 0x5414;
     public static final int FIONREAD = 0x541B;
     public static final int TIOCGSID = 0x5429;
-    public static final int TIOCGPTPEER = 0x5441;
     public static final int TIOCSPTLCK = 0x4004_5431;
     public static final int TFD_IOC_SET_TICKS = 0x4008_5400;
     public static final int POSIX_FADV_DONTNEED = 4;

@@ -289,8 +289,14 @@ public final class Nr {
     /** munlockall(2). */
     public static final int MUNLOCKALL = 152;
 
+    /** pivot_root(2). */
+    public static final int PIVOT_ROOT = 155;
+
     /** mount(2). */
     public static final int MOUNT = 165;
+
+    /** umount2(2). */
+    public static final int UMOUNT2 = 166;
 
     /** sched_setaffinity(2). */
     public static final int SCHED_SETAFFINITY = 203;
@@ -309,6 +315,9 @@ public final class Nr {
 
     /** mq_timedreceive(2). */
     public static final int MQ_TIMEDRECEIVE = 243;
+
+    /** faccessat(2). */
+    public static final int FACCESSAT = 269;
 
     /** unshare(2). */
     public static final int UNSHARE = 272;
@@ -526,6 +535,12 @@ public final class Nr {
     /** pidfd_send_signal(2). */
     public static final int PIDFD_SEND_SIGNAL = 424;
 
+    /** open_tree(2). */
+    public static final int OPEN_TREE = 428;
+
+    /** move_mount(2). */
+    public static final int MOVE_MOUNT = 429;
+
     /** pidfd_open(2). */
     public static final int PIDFD_OPEN = 434;
 
@@ -564,6 +579,15 @@ public final class Nr {
 
     /** epoll_pwait2(2). */
     public static final int EPOLL_PWAIT2 = 441;
+
+    /** mount_setattr(2). */
+    public static final int MOUNT_SETATTR = 442;
+
+    /** landlock_create_ruleset(2). */
+    public static final int LANDLOCK_CREATE_RULESET = 444;
+
+    /** landlock_restrict_self(2). */
+    public static final int LANDLOCK_RESTRICT_SELF = 446;
 
     /** setxattrat(2). */
     public static final int SETXATTRAT = 463;

@@ -41,7 +41,6 @@ public final class OpenFlags {
     public static final int O_PATH = 0x20_0000;
     public static final int O_TMPFILE = 0x41_0000;
     public static final int AT_SYMLINK_NOFOLLOW = 0x100;
-    public static final int AT_REMOVEDIR = 0x200;
     public static final int AT_EMPTY_PATH = 0x1000;
     public static final int AT_STATX_FORCE_SYNC = 0x2000;
     public static final int AT_STATX_DONT_SYNC = 0x4000;

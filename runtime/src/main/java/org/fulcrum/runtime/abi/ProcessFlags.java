@@ -17,6 +17,14 @@ public final class ProcessFlags {
     public static final int P_PID = 1;
     public static final int WEXITED_ALL = 0x4000_0004;
     public static final int WNOWAIT = 0x100_0000;
+    public static final int CLONE_PARENT = 0x8000;
+    public static final int MNT_DETACH = 2;
+    public static final int OPEN_TREE_CLONE = 1;
+    public static final int AT_RECURSIVE = 0x8000;
+    public static final int MOVE_MOUNT_F_EMPTY_PATH = 4;
+    public static final int MS_RDONLY = 1;
+    public static final int CLOSE_RANGE_UNSHARE = 2;
+    public static final int LANDLOCK_ACCESS_FS_EXECUTE = 1;
 
     private ProcessFlags() {}
 }

@@ -33,6 +33,7 @@ public final class SignalNumbers {
     public static final int SIGTERM = 15;
     public static final int SIGEV_SIGNAL = 0;
     public static final int SIGEV_NONE = 1;
+    public static final int SIGPWR = 30;
 
     private SignalNumbers() {}
 }

@@ -6,6 +6,7 @@ import static org.fulcrum.runtime.abi.StatLayout.STAT_BLOCKS;
 import static org.fulcrum.runtime.abi.StatLayout.STAT_BYTES;
 import static org.fulcrum.runtime.abi.StatLayout.STAT_MODE;
 import static org.fulcrum.runtime.abi.StatLayout.STAT_SIZE;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,6 @@ final class BorrowedDescriptors implements AutoCloseable {
     /** Maximum number of copies. Calls on further descriptors are left to the mirrors. */
     static final int MAX_BORROWED = 256;
 
-    private static final int FILE_TYPE_MASK = 0170000;
     private static final int SOCKET = 0140000;
     private static final int REGULAR = 0100000;
     private static final int FIFO = 0010000;
@@ -124,7 +124,7 @@ final class BorrowedDescriptors implements AutoCloseable {
     private DescriptorCopy examine(int copy) {
         Type type = type(copy);
         if (type != Type.REGULAR_FILE) {
-            boolean anonymous = (stat.getInt(STAT_MODE) & FILE_TYPE_MASK) == 0;
+            boolean anonymous = (stat.getInt(STAT_MODE) & S_IFMT) == 0;
             return new DescriptorCopy(
                     copy, type, "", type == Type.PIPE || type == Type.SOCKET && isInternetSocket(copy), anonymous);
         }
@@ -173,7 +173,7 @@ final class BorrowedDescriptors implements AutoCloseable {
         if (Kernel.failed(Kernel.call(Nr.FSTAT, fd, stat.address()))) {
             return Type.OTHER;
         }
-        return switch (stat.getInt(STAT_MODE) & FILE_TYPE_MASK) {
+        return switch (stat.getInt(STAT_MODE) & S_IFMT) {
             // O_DIRECT requires aligned memory, which the mirrors have.
             case REGULAR -> Descriptors.hasStatusFlag(fd, O_DIRECT) ? Type.OTHER : Type.REGULAR_FILE;
             case SOCKET -> Type.SOCKET;

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.job;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGPWR;
+import static org.fulcrum.runtime.abi.SignalNumbers.SI_QUEUE;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +12,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.net.ProcessConnections;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.log.LogEvent;
@@ -32,6 +37,29 @@ public final class JobConnections {
 
     /** Files of ended processes are removed after this number of new files. */
     private static final int CLEANUP_INTERVAL = 256;
+
+    private static final String RELAY = "fulcrum-relay";
+    /** Name of a relay whose job outlives the connection. */
+    private static final String DETACHED_RELAY = "fulcrum-waiter";
+
+    /**
+     * One end of the connection of a job.
+     *
+     * @param pid the process that has the connection; 0 for a {@code fulcrum-run} of release 0.1
+     */
+    public record Tie(ProcessKey job, boolean isAtCaller, int pid) {
+        private static final int SIGINFO_BYTES = 128;
+
+        /** Asks the process to prepare for a switch-off. At the job's home, the job must have left. */
+        public void reportDrain(boolean nohup) {
+            SystemCalls.RUNTIME.call(
+                    Nr.RT_SIGQUEUEINFO,
+                    pid,
+                    SIGPWR,
+                    SystemCalls.struct(SIGINFO_BYTES)
+                            .put(SystemCalls.ints(SIGPWR, 0, SI_QUEUE, 0, 0, 0, nohup ? 1 : 0)));
+        }
+    }
 
     private record Holder(int pid, long startTicks, String peer, int jobPid) {
         boolean runs() {
@@ -80,26 +108,47 @@ public final class JobConnections {
         }
     }
 
-    /** Returns the jobs on other nodes whose caller is on this node. */
-    public List<ProcessKey> calledJobs() {
-        return readAndClean().stream()
-                .filter(holder -> holder.jobPid != CHILD && ProcFs.isAlive(holder.pid, holder.startTicks))
-                .map(holder -> new ProcessKey(holder.peer, holder.jobPid))
-                .toList();
+    /** Returns the processes whose connection would be missed after a switch-off of this node. */
+    public List<Tie> ties() {
+        List<Tie> ties = new ArrayList<>();
+        for (Holder holder : readAndClean()) {
+            if (holder.jobPid == CHILD) {
+                livingChildren(holder.pid)
+                        .forEach(job -> ties.add(new Tie(new ProcessKey(self, job), false, holder.pid)));
+            } else if (ProcFs.isAlive(holder.pid, holder.startTicks)
+                    && childrenNamed(holder.pid, DETACHED_RELAY).findAny().isEmpty()) {
+                ties.add(new Tie(
+                        new ProcessKey(holder.peer, holder.jobPid),
+                        true,
+                        childrenNamed(holder.pid, RELAY).findFirst().orElse(0)));
+            }
+        }
+        return ties;
+    }
+
+    /** Returns the pids of all {@code fulcrum-job} and {@code fulcrum-run} with a connection, and of their relays. */
+    public List<Integer> processes() {
+        return readAndClean().stream().flatMap(holder -> withRelay(holder.pid)).toList();
+    }
+
+    private static Stream<Integer> livingChildren(int pid) {
+        return ProcFs.children(pid).stream().filter(child -> ProcFs.state(child).orElse('Z') != 'Z');
+    }
+
+    private static Stream<Integer> childrenNamed(int pid, String name) {
+        return livingChildren(pid).filter(child -> ProcFs.status(child, "Name").equals(Optional.of(name)));
     }
 
     /** Returns the jobs that have their caller or their home on another node. */
     public List<ProcessKey> jobsWith(String node) {
         return holders(node)
                 .flatMap(holder -> holder.jobPid == CHILD
-                        ? ProcFs.children(holder.pid).stream()
-                                .filter(child -> ProcFs.state(child).orElse('Z') != 'Z')
-                                .map(child -> new ProcessKey(self, child))
+                        ? livingChildren(holder.pid).map(child -> new ProcessKey(self, child))
                         : Stream.of(new ProcessKey(node, holder.jobPid)))
                 .toList();
     }
 
-    /** Cuts the connections of these jobs. Each {@code fulcrum-job} then kills its job. */
+    /** Cuts the connections of these jobs. Each {@code fulcrum-job} then kills its job, unless it is detached. */
     public void cut(String node) {
         holders(node)
                 .flatMap(holder -> holder.jobPid == CHILD ? Stream.of(holder.pid) : withRelay(holder.pid))
@@ -109,9 +158,7 @@ public final class JobConnections {
     /** A {@code fulcrum-run} passes its connection to its child {@code fulcrum-relay}. In release 0.1 it keeps it. */
     private static Stream<Integer> withRelay(int launcher) {
         return Stream.concat(
-                Stream.of(launcher),
-                ProcFs.children(launcher).stream()
-                        .filter(child -> ProcFs.status(child, "Name").equals(Optional.of("fulcrum-relay"))));
+                Stream.of(launcher), Stream.of(RELAY, DETACHED_RELAY).flatMap(name -> childrenNamed(launcher, name)));
     }
 
     private Stream<Holder> holders(String node) {

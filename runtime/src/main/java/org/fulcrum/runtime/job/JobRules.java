@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -7,10 +8,12 @@ import java.util.Optional;
  *
  * @param bestHomeByDefault {@code run.home}: whether {@code fulcrum run} without {@code --home} chooses the best home
  * @param acceptance {@code run.accept}: whose jobs other nodes may start on this node
+ * @param scratchDirectories {@code run.scratch}: the local directories whose files move with a job
  */
-public record JobRules(boolean bestHomeByDefault, Acceptance acceptance) {
+public record JobRules(boolean bestHomeByDefault, Acceptance acceptance, List<String> scratchDirectories) {
     /** Jobs start where they are called. Other nodes may start jobs here, but not as root. */
-    public static final JobRules DEFAULT = new JobRules(false, Acceptance.USERS);
+    public static final JobRules DEFAULT =
+            new JobRules(false, Acceptance.USERS, List.of("/tmp", "/var/tmp", "/dev/shm"));
 
     /** The owners whose jobs a node accepts. */
     public enum Acceptance {

@@ -126,7 +126,7 @@ public final class NodeEngine implements Engine {
         examination = new Examination(settings, peers, pauseEstimate, fileComparisons, processes::awayCount);
         Moves moves = new Moves(context, settings.streamAddress(), hostEvents);
         performer = new MovePerformer(moves, examination, recovery, processes);
-        jobMoves = new NodeJobMoves(settings, context, admission, processes, bringHome);
+        jobMoves = new NodeJobMoves(settings, context, admission, processes, pauseEstimate, bringHome);
         recovery.run(); // a recovered body may ask to come home at once, which needs the performer
         postOffice = new PostOffice(
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));

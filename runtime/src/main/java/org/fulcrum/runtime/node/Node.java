@@ -47,6 +47,7 @@ import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
 import org.fulcrum.runtime.scheduling.FileSurvey;
 import org.fulcrum.runtime.scheduling.JobHosts;
+import org.fulcrum.runtime.scheduling.JobSteering;
 import org.fulcrum.runtime.scheduling.MoveOrders;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.scheduling.PartnerSites;
@@ -259,6 +260,7 @@ public final class Node implements AutoCloseable {
                             archive,
                             streamPort),
                     config.stateDirectory());
+            JobSteering jobSteering = new JobSteering(inputs, jobs.forBalance(), Node::nowMillis);
             RequestServer requestServer = requests.answerWith(
                     homeRequests, new PolicyCommands(membership), archive.server(), jobs, config.clusterPort());
             engine.setGuestCheck(steering::refusal);
@@ -288,6 +290,7 @@ public final class Node implements AutoCloseable {
                         fileSurvey.update(report);
                         scriptWatch.update(report);
                         steering.runRound(report);
+                        jobSteering.update(report);
                         archive.ownReportChanged(report);
                         heapTrimmer.trimIfGrown();
                     });

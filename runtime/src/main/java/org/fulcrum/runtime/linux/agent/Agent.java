@@ -33,6 +33,7 @@ public final class Agent implements SystemCalls, AutoCloseable {
     private static final int ORDER_ADDRESS = -1;
     private static final int ORDER_FORK = -2;
     private static final int ORDER_KEEP = -3;
+    private static final int ORDER_PUMP = -4;
 
     /** Timeout for one call. A file server may not answer, and the job may be frozen meanwhile. */
     private static final long TIMEOUT_SECONDS = 60;
@@ -178,6 +179,12 @@ public final class Agent implements SystemCalls, AutoCloseable {
      */
     public void keep(int firstPid, int statusFile) {
         require("starting the keeper", ORDER_KEEP, firstPid, give(statusFile));
+        close();
+    }
+
+    /** Lets the agent outlive the runtime as a pump. native-btl/keeper/pump.h explains the arguments. */
+    public void pump(boolean isSource, long position, int stubPid, String outputName) {
+        require("starting a pump", ORDER_PUMP, isSource ? 1 : 0, position, stubPid, outputName);
         close();
     }
 

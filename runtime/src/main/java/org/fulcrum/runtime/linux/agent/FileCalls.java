@@ -1,10 +1,16 @@
 package org.fulcrum.runtime.linux.agent;
 
+import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
+import static org.fulcrum.runtime.abi.FileControl.F_GETPIPE_SZ;
+import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
+import static org.fulcrum.runtime.abi.FileControl.SPLICE_F_NONBLOCK;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.PATH_MAX;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
 import static org.fulcrum.runtime.abi.StatLayout.S_IWUSR;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
@@ -12,6 +18,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 import java.nio.ByteBuffer;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Kernel;
 
 /** Small questions about files and descriptors. */
 public final class FileCalls {
@@ -71,6 +78,26 @@ public final class FileCalls {
         ByteBuffer number = ints(0);
         RUNTIME.call(Nr.IOCTL, fd, request, number);
         return number.getInt(0);
+    }
+
+    /** Returns the unread bytes of a pipe, and leaves them there. */
+    public static byte[] peek(int pipe) {
+        int bytes = number(pipe, FIONREAD);
+        if (bytes == 0) {
+            return new byte[0];
+        }
+        try (DescriptorPool pool = new DescriptorPool()) {
+            ByteBuffer ends = ints(0, 0);
+            RUNTIME.require("creating a pipe", Nr.PIPE2, ends, O_NONBLOCK_CLOEXEC);
+            int reading = pool.add(ends.getInt(0));
+            int writing = pool.add(ends.getInt(Integer.BYTES));
+            RUNTIME.require(
+                    "enlarging a pipe", Nr.FCNTL, writing, F_SETPIPE_SZ, Kernel.call(Nr.FCNTL, pipe, F_GETPIPE_SZ));
+            long copied = Kernel.call(Nr.TEE, pipe, writing, bytes, SPLICE_F_NONBLOCK);
+            ByteBuffer copy = struct(bytes);
+            boolean isEmpty = copied == -Errno.EAGAIN || Kernel.check(copied, "copying a pipe") == 0;
+            return head(copy, isEmpty ? 0 : RUNTIME.require("copying a pipe", Nr.READ, reading, copy, bytes));
+        }
     }
 
     /** Returns the events of poll(2) that a descriptor of the runtime has now. */

@@ -34,16 +34,16 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
     /**
      * Takes over an agent of root.
      *
-     * @param keeperPid keeper whose mounts and System V objects the agent must see; 0 for the agent's own
+     * @param modelPid process whose mounts and System V objects the agent must see; 0 for the agent's own
      */
-    public UserAgent(Agent agent, JobUser user, int keeperPid) {
+    public UserAgent(Agent agent, JobUser user, int modelPid) {
         this.agent = agent;
         this.user = user;
         try {
             ownDescriptors = agent.require("opening /proc", Nr.OPEN, "/proc/self/fd", O_PATH);
-            if (keeperPid != 0) {
-                int keeper = agent.require("finding the keeper", Nr.PIDFD_OPEN, keeperPid, 0);
-                agent.require("entering the job's namespaces", Nr.SETNS, keeper, CLONE_NEWNS | CLONE_NEWIPC);
+            if (modelPid != 0) {
+                int model = agent.require("finding the job", Nr.PIDFD_OPEN, modelPid, 0);
+                agent.require("entering the job's namespaces", Nr.SETNS, model, CLONE_NEWNS | CLONE_NEWIPC);
             }
             agent.call(Nr.UMASK, 0);
             agent.become(user);
@@ -76,6 +76,17 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
     /** Like {@link #tryOpen}, but throws {@link KernelException}. */
     public int open(String path, int flags) {
         return (int) Kernel.check(tryOpen(path, flags), "opening " + path + " as the job's user");
+    }
+
+    /** Like {@link #open}, for a name in a directory that the runtime has open. */
+    public int openIn(int directory, String name, int flags) {
+        return take(require(
+                "opening " + name + " in the working directory",
+                Nr.OPENAT,
+                agent.give(directory),
+                name,
+                flags | O_NOCTTY,
+                0600));
     }
 
     /** Opens the file behind a descriptor of the runtime again, even if the file has no name. */

@@ -1,16 +1,17 @@
 package org.fulcrum.runtime.linux.inventory;
 
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.inventory.Description.Holder;
 import org.fulcrum.runtime.linux.net.RuntimeSockets;
@@ -34,6 +35,10 @@ public final class JobInventory implements AutoCloseable {
     private static final int EXIT_CODE_FIELD = 49;
 
     private final JobScope scope;
+    private final CallerStreams streams;
+    private final Containers containers;
+    private final Map<Integer, Integer> pidsInJob = new HashMap<>();
+    private int namespaceLevel;
     private final DescriptorPool pool = new DescriptorPool();
     private final JobFindings findings = new JobFindings();
     private final List<Kinship> family = new ArrayList<>();
@@ -50,13 +55,15 @@ public final class JobInventory implements AutoCloseable {
 
     private JobInventory(JobScope scope) {
         this.scope = scope;
+        containers = new Containers(scope, findings);
+        streams = new CallerStreams(scope, findings);
     }
 
     /** Examines the processes of a job. */
     public static JobInventory of(Set<Integer> members, JobScope scope) throws IOException {
         JobInventory inventory = new JobInventory(scope);
         try {
-            inventory.read(new TreeSet<>(members));
+            inventory.read(new LinkedHashSet<>(ProcFs.parentsFirst(members)));
             return inventory;
         } catch (IOException | RuntimeException e) {
             inventory.close();
@@ -65,6 +72,9 @@ public final class JobInventory implements AutoCloseable {
     }
 
     private void read(Set<Integer> members) throws IOException {
+        namespaceLevel = MemberChecks.numbers(MemberChecks.status(scope.model()), "NSpid")
+                        .size()
+                - 1;
         forEach(members, this::readProcess);
         try {
             List<FamilyPlan.Birth> unusedPlan = FamilyPlan.of(family, PidNamespace.innerId(scope.firstPid()));
@@ -73,9 +83,10 @@ public final class JobInventory implements AutoCloseable {
         }
         SocketStates.awaitDelivery(descriptions);
         Outsiders outsiders = new Outsiders(members);
-        UsedFiles used = new UsedFiles(pool, outsiders, findings);
-        OpenFileStates states = new OpenFileStates(scope, descriptions, outsiders, used, findings);
+        UsedFiles used = new UsedFiles(pool, outsiders, containers, findings);
+        OpenFileStates states = new OpenFileStates(scope, descriptions, outsiders, used, streams, findings);
         descriptions.forEach(description -> openFiles.add(states.read(description)));
+        descriptions.forEach(this::checkNameInContainer);
         forEach(
                 tables.keySet(),
                 pid -> memberFiles.put(
@@ -88,6 +99,22 @@ public final class JobInventory implements AutoCloseable {
                                 states.watchesOf(pid),
                                 states.locksOf(pid))));
         files = used.all();
+    }
+
+    private void checkNameInContainer(Description file) {
+        boolean hasName = switch (openFiles.get(file.index()).content()) {
+            case OpenFile.PipeEnd end -> !end.path().isEmpty();
+            case OpenFile.Unconnected socket ->
+                socket.kind().domain() == AF_UNIX && socket.address().length > 2 && socket.address()[2] != 0;
+            default -> false;
+        };
+        if (hasName && containers.of(file.first().pid()).isPresent()) {
+            findings.block(
+                    Obstacle.DESCRIPTOR,
+                    file.first().pid(),
+                    "descriptor " + file.first().number()
+                            + " is a named pipe or socket in a container; wait until the job has closed it");
+        }
     }
 
     /** A running process may end or change at any step. */
@@ -110,14 +137,17 @@ public final class JobInventory implements AutoCloseable {
         }
         int parent = MemberChecks.numbers(status, "PPid").getLast();
         family.add(new Kinship(
-                MemberChecks.numbers(status, "NSpid").getLast(),
-                PidNamespace.innerId(parent),
-                MemberChecks.numbers(status, "NSpgid").getLast(),
-                MemberChecks.numbers(status, "NSsid").getLast(),
+                MemberChecks.numbers(status, "NSpid").get(namespaceLevel),
+                pidsInJob.computeIfAbsent(parent, PidNamespace::innerId),
+                MemberChecks.numbers(status, "NSpgid").get(namespaceLevel),
+                MemberChecks.numbers(status, "NSsid").get(namespaceLevel),
                 Integer.parseInt(stat[EXIT_SIGNAL_FIELD]),
                 isZombie ? Integer.parseInt(stat[EXIT_CODE_FIELD].strip()) : Kinship.ALIVE));
+        pidsInJob.put(pid, family.getLast().pid());
+        containers.add(pid, parent, family.getLast());
         if (!isZombie) {
-            MemberChecks.check(pid, scope, findings);
+            MemberChecks.check(
+                    pid, containers.of(pid).map(Containers.Found::firstPid).orElse(scope.model()), scope, findings);
             readDescriptors(pid);
         }
     }
@@ -156,6 +186,15 @@ public final class JobInventory implements AutoCloseable {
         return findings;
     }
 
+    public List<Containers.Found> containers() {
+        return containers.all();
+    }
+
+    /** Returns the pid by which the job knows a process. A container may know it by another one. */
+    public int pidInJob(int pid) {
+        return Objects.requireNonNull(pidsInJob.get(pid), "a frozen process has ended");
+    }
+
     public List<Kinship> family() {
         return family;
     }
@@ -173,12 +212,22 @@ public final class JobInventory implements AutoCloseable {
         return Objects.requireNonNull(memberFiles.get(pid), "a frozen process has ended");
     }
 
-    /** Frees the job from a file that it has as a standard stream. */
-    public void free(UsedFile stream) {
-        openFiles.replaceAll(
-                open -> open.content() instanceof OpenFile.Regular regular && regular.file() == stream.index()
-                        ? new OpenFile(open.flags(), new OpenFile.Freed())
-                        : open);
+    /** Relays or frees a file that the job has as a standard stream. Returns false if the job also reads the file. */
+    public boolean replaceStream(UsedFile stream, String cause) {
+        List<Description> all = descriptions.stream()
+                .filter(file -> openFiles.get(file.index()).content() instanceof OpenFile.Regular regular
+                        && regular.file() == stream.index())
+                .toList();
+        if (all.stream().anyMatch(Description::reads)) {
+            return false;
+        }
+        all.forEach(file -> openFiles.set(file.index(), streams.replace(file, cause)));
+        return true;
+    }
+
+    /** Returns the streams that need new relays. */
+    public List<CallerStreams.Stream> callerStreams() {
+        return streams.all();
     }
 
     @Override

@@ -1,17 +1,28 @@
 package org.fulcrum.runtime.linux.inventory;
 
 import java.util.List;
+import java.util.Map;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.platform.job.JobUser;
+import org.fulcrum.runtime.platform.job.OpenFile;
 
 /**
  * The facts about a job and its move that an inventory needs.
  *
  * @param model a process with the namespaces and restrictions that a job may have
  * @param outputName name of the file that receives the output after {@code --nohup}
+ * @param relayPrefix start of the ids of new relays
+ * @param relayedPipes the replacements of the pipes to the job's pumps, by their keys
  */
 public record JobScope(
-        int firstPid, JobUser user, int model, List<String> scratchDirectories, boolean nohup, String outputName) {
+        int firstPid,
+        JobUser user,
+        int model,
+        List<String> scratchDirectories,
+        boolean nohup,
+        String outputName,
+        String relayPrefix,
+        Map<String, OpenFile.Content> relayedPipes) {
     /** Returns whether a path is in a scratch directory. */
     public boolean isScratch(String path) {
         return scratchDirectories.stream().anyMatch(directory -> FileCalls.isIn(path, directory));

@@ -24,8 +24,8 @@ import org.fulcrum.runtime.platform.job.Obstacle;
 public final class MemberChecks {
     private static final List<String> LINKS = List.of(
             "root", "ns/mnt", "ns/user", "ns/net", "ns/ipc", "ns/uts", "ns/pid", "ns/pid_for_children", "ns/time");
-    private static final List<String> RESTRICTIONS = List.of("NoNewPrivs", "Seccomp", "Seccomp_filters");
-    private static final String REMEDY = "; move the processes one by one";
+    private static final List<String> RESTRICTIONS = List.of("Seccomp", "Seccomp_filters");
+    static final String REMEDY = "; move the processes one by one";
 
     private MemberChecks() {}
 
@@ -51,7 +51,13 @@ public final class MemberChecks {
                 .toList();
     }
 
-    static void check(int pid, JobScope scope, JobFindings findings) throws IOException {
+    /** Returns whether a link in /proc/PID leads to the same file for two processes. */
+    static boolean isSame(String link, int pid, int other) throws IOException {
+        return Files.isSameFile(Path.of("/proc/" + pid, link), Path.of("/proc/" + other, link));
+    }
+
+    /** {@code firstOfContainer} is the scope's model for a process outside all containers. */
+    static void check(int pid, int firstOfContainer, JobScope scope, JobFindings findings) throws IOException {
         JobUser user = scope.user();
         String model = status(scope.model());
         boolean hasOtherRights = Privileges.exceedOwner(pid, user.uid());
@@ -60,12 +66,11 @@ public final class MemberChecks {
             hasOtherRights |= !numbers(status, "Uid").equals(Collections.nCopies(4, user.uid()))
                     || !numbers(status, "Gid").equals(Collections.nCopies(4, user.gid()))
                     || !numbers(status, "Groups").equals(user.groups());
-            // A process with no_new_privs may have rules of Landlock, which nobody can read.
+
             if (RESTRICTIONS.stream()
                     .anyMatch(key -> !numbers(status, key).equals(List.of(0))
                             && !numbers(status, key).equals(numbers(model, key)))) {
-                findings.block(
-                        Obstacle.CONFINED, pid, "a new home cannot apply its seccomp filter or no_new_privs" + REMEDY);
+                findings.block(Obstacle.CONFINED, pid, "a new home cannot apply its seccomp filter" + REMEDY);
             }
             if (Kernel.call(Nr.KCMP, pid, tid, KCMP_FILES, 0) > 0 || Kernel.call(Nr.KCMP, pid, tid, KCMP_FS, 0) > 0) {
                 findings.block(Obstacle.PROCESS, pid, "a thread has descriptors or a directory of its own" + REMEDY);
@@ -75,11 +80,11 @@ public final class MemberChecks {
             findings.block(Obstacle.CONFINED, pid, "its rights differ from those of the job's user; wait for its end");
         }
         for (String link : LINKS) {
-            if (!Files.isSameFile(Path.of("/proc/" + pid, link), Path.of("/proc/" + scope.model(), link))) {
+            if (!isSame(link, pid, Containers.OWN_LINKS.contains(link) ? firstOfContainer : scope.model())) {
                 findings.block(
                         Obstacle.CONFINED,
                         pid,
-                        "it has its own root directory or namespaces, as in a container" + REMEDY);
+                        "a new home cannot rebuild its root directory or its namespaces" + REMEDY);
             }
         }
         String label = ProcFs.text(pid, "attr/current").orElse("");

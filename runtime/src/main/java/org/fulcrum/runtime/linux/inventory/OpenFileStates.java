@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.inventory;
 
-import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
 import static org.fulcrum.runtime.abi.FileControl.KCMP_EPOLL_TFD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
 import static org.fulcrum.runtime.abi.OpenFlags.O_ASYNC;
@@ -38,12 +37,20 @@ final class OpenFileStates {
     private final Outsiders outsiders;
     private final UsedFiles files;
     private final JobFindings findings;
+    private final CallerStreams streams;
     private final PipeStates pipes;
     private final SocketStates sockets;
     private final Map<Integer, List<MemberFiles.Watch>> watchesByPid = new HashMap<>();
     private final Map<Integer, List<FileLock>> locksByPid = new HashMap<>();
 
-    OpenFileStates(JobScope scope, List<Description> all, Outsiders outsiders, UsedFiles files, JobFindings findings) {
+    OpenFileStates(
+            JobScope scope,
+            List<Description> all,
+            Outsiders outsiders,
+            UsedFiles files,
+            CallerStreams streams,
+            JobFindings findings) {
+        this.streams = streams;
         this.scope = scope;
         this.outsiders = outsiders;
         this.files = files;
@@ -65,34 +72,23 @@ final class OpenFileStates {
         try {
             return new OpenFile(file.flags(), content(file));
         } catch (Unmovable e) {
-            report(file, e);
+            String text = "descriptor " + file.first().number() + " (" + file.link() + ") " + e.getMessage();
+            if (e.kind() == Obstacle.OUTSIDER && CallerStreams.mayBeStream(file)) {
+                return streams.replace(file, text);
+            }
+            findings.block(
+                    e.kind(),
+                    file.first().pid(),
+                    text + (e.kind() == Obstacle.BUSY ? "; try again" : "; wait until the job has closed it"));
             return new OpenFile(file.flags(), new OpenFile.Freed());
         }
     }
 
-    private void report(Description file, Unmovable cause) {
-        int pid = file.first().pid();
-        String text = "descriptor " + file.first().number() + " (" + file.link() + ") " + cause.getMessage();
-        // A shell keeps copies of its streams under higher numbers.
-        boolean mayBeStream = file.isStandardStream()
-                || PipeStates.isTerminal(file)
-                || file.status().type() == S_IFIFO && !file.reads();
-        if (cause.kind() != Obstacle.OUTSIDER || !mayBeStream) {
-            findings.block(
-                    cause.kind(),
-                    pid,
-                    text + (cause.kind() == Obstacle.BUSY ? "; try again" : "; wait until the job has closed it"));
-        } else if (!file.writes() && !PipeStates.isTerminal(file) && FileCalls.number(file.fd(), FIONREAD) > 0) {
-            findings.block(
-                    Obstacle.STREAM, pid, text + ", and has unread input; give the job a file of its own as input");
-        } else if (scope.nohup()) {
-            findings.warn(Obstacle.STREAM, pid, text + "; input ends, and output continues in " + scope.outputName());
-        } else {
-            findings.block(Obstacle.STREAM, pid, text + "; free the job from it with --nohup");
-        }
-    }
-
     private OpenFile.Content content(Description file) throws Unmovable {
+        OpenFile.Content relayed = scope.relayedPipes().get(file.status().key());
+        if (relayed != null) {
+            return relayed;
+        }
         if ((file.flags() & O_ASYNC) != 0) {
             throw new Unmovable(Obstacle.DESCRIPTOR, "sends signals (O_ASYNC)");
         }
@@ -135,13 +131,15 @@ final class OpenFileStates {
         boolean conflicts = appends
                 ? hasOtherWriter && FileCalls.isOnNfs(file.fd()) // NFS loses bytes that two nodes append
                 : file.status().type() == S_IFREG && outsiders.shares(file);
-        if (conflicts) {
+        if (conflicts && !(scope.nohup() && file.isStandardStream() && !file.writes())) {
             throw Unmovable.shared();
         }
         UsedFile used = files.of(file.first().pid(), file.fd());
         used.note(Use.OPEN, true);
         used.note(Use.WRITTEN, file.writes() || isLocked);
-        used.note(Use.STREAM, file.isStandardStream() && !file.reads() && !isLocked);
+        // The job may later open a file again that it has given to a child.
+        boolean isOfCaller = file.holders().stream().anyMatch(holder -> holder.pid() == scope.firstPid());
+        used.note(Use.STREAM, isOfCaller && file.isStandardStream() && !file.reads() && !isLocked);
         boolean outsidersMatter = isLocked || used.isDeleted() && file.writes();
         used.note(
                 Use.OUTSIDER,

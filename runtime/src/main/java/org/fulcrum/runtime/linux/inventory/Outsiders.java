@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +17,10 @@ import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.platform.Vma;
 import org.jspecify.annotations.Nullable;
 
-/** The processes of this node outside a job, and their files. The runtime and its own children do not count. */
+/**
+ * The processes of this node outside a job, and their files. The runtime, its children and the job's own
+ * {@code fulcrum-job} do not count.
+ */
 final class Outsiders {
     private final List<Integer> pids = new ArrayList<>();
     private final Map<String, List<Holder>> holdersByLink = new HashMap<>();
@@ -25,7 +29,12 @@ final class Outsiders {
     Outsiders(Set<Integer> members) throws IOException {
         int runtime = (int) ProcessHandle.current().pid();
         pids.addAll(ProcFs.numbersIn(Path.of("/proc")));
-        Set<Integer> helpers = Set.copyOf(ProcFs.children(runtime));
+        Set<Integer> helpers = new HashSet<>(ProcFs.children(runtime));
+        members.stream()
+                .flatMap(pid -> ProcFs.parent(pid).stream())
+                .distinct()
+                .filter(parent -> ProcFs.status(parent, "Name").orElse("").startsWith("fulcrum-job"))
+                .forEach(helpers::add);
         Map<Integer, Boolean> inJob = new HashMap<>(Map.of(0, false, 1, false));
         members.forEach(pid -> inJob.put(pid, true));
         pids.removeIf(pid -> pid == runtime || helpers.contains(pid) || descendsFromMember(pid, inJob));

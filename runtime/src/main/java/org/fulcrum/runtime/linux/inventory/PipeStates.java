@@ -2,20 +2,16 @@ package org.fulcrum.runtime.linux.inventory;
 
 import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
 import static org.fulcrum.runtime.abi.FileControl.F_GETPIPE_SZ;
-import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
-import static org.fulcrum.runtime.abi.FileControl.SPLICE_F_NONBLOCK;
 import static org.fulcrum.runtime.abi.FileControl.TCGETS;
 import static org.fulcrum.runtime.abi.FileControl.TIOCGPTN;
 import static org.fulcrum.runtime.abi.FileControl.TIOCGSID;
 import static org.fulcrum.runtime.abi.FileControl.TIOCGWINSZ;
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECT;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
 import static org.fulcrum.runtime.abi.PollEvents.POLLERR;
 import static org.fulcrum.runtime.abi.PollEvents.POLLHUP;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.nio.ByteBuffer;
@@ -25,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.job.Obstacle;
@@ -69,28 +64,8 @@ final class PipeStates {
             throw new Unmovable(Obstacle.DESCRIPTOR, "is a pipe for packets");
         }
         int capacity = (int) Kernel.call(Nr.FCNTL, end.fd(), F_GETPIPE_SZ);
-        byte[] queued = reader.equals(Optional.of(end)) ? queued(end.fd(), capacity) : new byte[0];
+        byte[] queued = reader.equals(Optional.of(end)) ? FileCalls.peek(end.fd()) : new byte[0];
         return new OpenFile.PipeEnd(end.status().key(), hasName ? end.link() : "", capacity, queued, awaitsWriter);
-    }
-
-    private static byte[] queued(int pipe, int capacity) throws Unmovable {
-        int bytes = FileCalls.number(pipe, FIONREAD);
-        if (bytes == 0) {
-            return new byte[0];
-        }
-        try (DescriptorPool pool = new DescriptorPool()) {
-            ByteBuffer ends = ints(0, 0);
-            RUNTIME.require("creating a pipe", Nr.PIPE2, ends, O_NONBLOCK_CLOEXEC);
-            int reading = pool.add(ends.getInt(0));
-            int writing = pool.add(ends.getInt(Integer.BYTES));
-            RUNTIME.require("enlarging a pipe", Nr.FCNTL, writing, F_SETPIPE_SZ, capacity);
-            Kernel.call(Nr.TEE, pipe, writing, bytes, SPLICE_F_NONBLOCK);
-            ByteBuffer copy = struct(bytes);
-            if (RUNTIME.call(Nr.READ, reading, copy, bytes) != bytes) {
-                throw new Unmovable(Obstacle.BUSY, "is being read");
-            }
-            return head(copy, bytes);
-        }
     }
 
     /** Returns whether a device is a terminal, also after its hangup. */

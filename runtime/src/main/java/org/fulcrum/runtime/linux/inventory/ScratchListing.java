@@ -36,6 +36,7 @@ public final class ScratchListing {
     private final List<ScratchEntry> entries = new ArrayList<>();
     private final Map<String, String> pathsByKey = new HashMap<>();
     private final List<String> leftBehind = new ArrayList<>();
+    private final Set<String> skipped = new HashSet<>();
     private int visited;
 
     /**
@@ -56,6 +57,11 @@ public final class ScratchListing {
         }
     }
 
+    /** Leaves a path out of the listing of its parent. */
+    public void skip(String path) {
+        skipped.add(path);
+    }
+
     /** Adds the entries of the directory {@code place}, which the job knows as {@code directory}. */
     public void add(String directory, String place) {
         FileStatus.of(agent, place + "/.").ifPresent(status -> {
@@ -72,6 +78,7 @@ public final class ScratchListing {
             }
             String name = child.substring(place.length());
             FileStatus.of(agent, child)
+                    .filter(_ -> !skipped.contains(directory + name))
                     .filter(status -> status.type() != S_IFDIR
                             || status.device() == device && !name.startsWith("/" + PRIVATE_PREFIX))
                     .ifPresent(status -> addEntry(directory + name, child, status, takesAll, depth));

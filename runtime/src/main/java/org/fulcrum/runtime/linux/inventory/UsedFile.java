@@ -3,9 +3,12 @@ package org.fulcrum.runtime.linux.inventory;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.platform.job.Container;
+import org.fulcrum.runtime.platform.job.MountPlan;
 
 /** A file or directory that a job has open or mapped. */
 public final class UsedFile {
@@ -16,6 +19,7 @@ public final class UsedFile {
     private final int fd;
     private final FileStatus status;
     private final String link;
+    private final Optional<Containers.Place> place;
     private final Set<Use> uses = EnumSet.noneOf(Use.class);
 
     /** Facts that decide how a new home gets the file. */
@@ -30,11 +34,12 @@ public final class UsedFile {
         OUTSIDER
     }
 
-    UsedFile(int index, int pid, int fd, FileStatus status) {
+    UsedFile(int index, int pid, int fd, Optional<Containers.Place> place) {
         this.index = index;
         this.pid = pid;
         this.fd = fd;
-        this.status = status;
+        this.place = place;
+        status = FileStatus.of(fd);
         link = FileCalls.link(RUNTIME, "/proc/self/fd/" + fd);
     }
 
@@ -56,8 +61,20 @@ public final class UsedFile {
         return status;
     }
 
-    /** Returns the path under which the file was opened. */
+    /** Returns the place of a file that has a name in a container. */
+    public Optional<Containers.Place> place() {
+        return place.filter(_ -> !isDeleted());
+    }
+
+    /** Returns the path of the file outside all containers, if it has one. */
     public String path() {
+        return place().filter(found -> found.mount().kind() == Container.Kind.BIND)
+                .map(found -> MountPlan.sourceOf(found.mount(), innerPath()))
+                .orElse(innerPath());
+    }
+
+    /** Returns the path under which the file was opened. */
+    public String innerPath() {
         return link.endsWith(DELETED) ? link.substring(0, link.length() - DELETED.length()) : link;
     }
 

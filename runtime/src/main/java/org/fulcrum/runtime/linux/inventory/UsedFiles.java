@@ -13,22 +13,26 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
-import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.platform.job.MemberFiles;
 import org.fulcrum.runtime.platform.job.Obstacle;
 
-/** Numbers the files of a job. All descriptors and mappings of one inode get one number. */
+/**
+ * Numbers the files of a job. All descriptors and mappings of one inode get one number, and one more per mount of a
+ * container.
+ */
 final class UsedFiles {
     private final DescriptorPool pool;
     private final Outsiders outsiders;
+    private final Containers containers;
     private final JobFindings findings;
     private final Map<String, UsedFile> byKey = new LinkedHashMap<>();
     private final Map<String, UsedFile> byMapping = new HashMap<>();
 
-    UsedFiles(DescriptorPool pool, Outsiders outsiders, JobFindings findings) {
+    UsedFiles(DescriptorPool pool, Outsiders outsiders, Containers containers, JobFindings findings) {
+        this.containers = containers;
         this.pool = pool;
         this.outsiders = outsiders;
         this.findings = findings;
@@ -40,8 +44,11 @@ final class UsedFiles {
 
     /** Returns the file behind a descriptor of the runtime, which must stay open. */
     UsedFile of(int pid, int fd) {
-        FileStatus status = FileStatus.of(fd);
-        return byKey.computeIfAbsent(status.key(), _ -> new UsedFile(byKey.size(), pid, fd, status));
+        UsedFile file = new UsedFile(byKey.size(), pid, fd, containers.placeOf(fd));
+        String mount = file.place()
+                .map(place -> " " + place.container().firstPid() + place.mount().point())
+                .orElse("");
+        return byKey.computeIfAbsent(file.status().key() + mount, _ -> file);
     }
 
     /** Returns the file behind a link in /proc/PID. */

@@ -12,6 +12,7 @@ import static org.fulcrum.runtime.abi.Prctl.PR_SET_CHILD_SUBREAPER;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_DUMPABLE;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_KEEPCAPS;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_NAME;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_NO_NEW_PRIVS;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_PDEATHSIG;
 import static org.fulcrum.runtime.abi.Prctl.PR_TIMER_CREATE_RESTORE_IDS;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
@@ -26,6 +27,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
@@ -63,12 +65,19 @@ final class MemberSettingsCalls {
     }
 
     private static MemberSettings.OfThread readThread(TracedProcess process, int tid) {
+        boolean noNewPrivileges = ProcFs.statusMask(process.hostTid(tid), "NoNewPrivs") != 0;
+        boolean hadCapabilities = !FileCalls.link(RUNTIME, "/proc/" + process.pid() + "/ns/user")
+                .equals(FileCalls.link(RUNTIME, "/proc/self/ns/user"));
+        if ((noNewPrivileges || hadCapabilities) && LandlockProbe.hasRules(process, tid)) {
+            throw new IllegalStateException("a new home cannot apply the Landlock rules of process " + process.pid());
+        }
         String line = ProcFs.text(process.hostTid(tid), "comm").orElseThrow();
         return new MemberSettings.OfThread(
                 tid,
                 line.substring(0, line.length() - 1),
                 option(SystemCalls.in(process, tid), PR_GET_PDEATHSIG),
-                capabilitiesOf(process.hostTid(tid)));
+                capabilitiesOf(process.hostTid(tid)),
+                noNewPrivileges);
     }
 
     private static byte[] capabilitiesOf(int localTid) {
@@ -83,10 +92,8 @@ final class MemberSettingsCalls {
         return value.getInt(0);
     }
 
-    /**
-     * Applies the settings that need root, and makes the agent a process of the user that can still choose thread ids.
-     */
-    static void prepare(Agent agent, MemberSettings settings, JobUser user) {
+    /** Applies the settings that need capabilities. In a container, limits can no longer rise. */
+    static void prepare(Agent agent, MemberSettings settings) {
         agent.call(Nr.UMASK, settings.umask());
         long adjustment = agent.call(Nr.OPEN, "/proc/self/oom_score_adj", O_WRONLY);
         String value = Integer.toString(settings.oomAdjustment());
@@ -105,6 +112,10 @@ final class MemberSettingsCalls {
         long surplus = ProcFs.statusMask(agent.localPid(), "CapBnd") & ~settings.boundingCapabilities();
         BitSet.valueOf(new long[] {surplus}).stream()
                 .forEach(bit -> agent.require("PR_CAPBSET_DROP", Nr.PRCTL, PR_CAPBSET_DROP, bit));
+    }
+
+    /** Makes an agent of root a process of the user that can still choose thread ids. */
+    static void become(Agent agent, JobUser user) {
         agent.require("PR_SET_KEEPCAPS", Nr.PRCTL, PR_SET_KEEPCAPS, 1);
         agent.become(user);
         agent.require("PR_SET_KEEPCAPS", Nr.PRCTL, PR_SET_KEEPCAPS, 0);
@@ -123,6 +134,9 @@ final class MemberSettingsCalls {
                 sets[i] &= thread.capabilities()[i];
             }
             calls.require("dropping capabilities", Nr.CAPSET, ints(LINUX_CAPABILITY_VERSION_3, 0), sets);
+            if (thread.noNewPrivileges()) {
+                calls.require("PR_SET_NO_NEW_PRIVS", Nr.PRCTL, PR_SET_NO_NEW_PRIVS, 1);
+            }
             calls.require("PR_SET_NAME", Nr.PRCTL, PR_SET_NAME, thread.name());
             calls.require("PR_SET_PDEATHSIG", Nr.PRCTL, PR_SET_PDEATHSIG, thread.parentDeathSignal());
             calls.call(Nr.PERSONALITY, settings.personality());

@@ -8,6 +8,7 @@ import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWPID;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWTIME;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUSER;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_PARENT;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_BIND;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NODEV;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
@@ -29,8 +30,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.Agent;
@@ -39,8 +42,11 @@ import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.inventory.ScratchListing;
 import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.state.ThreadRebuild;
 import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.job.Container;
 import org.fulcrum.runtime.platform.job.FamilyPlan;
 import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.JobUser;
@@ -53,12 +59,14 @@ import org.fulcrum.runtime.platform.job.Kinship;
 public final class NewFamily implements AutoCloseable {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int SIGNAL_BITS = 0x7f;
+    private static final String LAST_PID = "/proc/sys/kernel/ns_last_pid";
 
     private final Agent keeper;
     private final JobImage image;
     private final JobUser user;
     private final List<FamilyPlan.Birth> births;
     private final Map<Integer, Agent> agents = new HashMap<>();
+    private final Map<Integer, Container> containersByPid = new HashMap<>();
     private final TreeSet<Integer> usedPids = new TreeSet<>();
 
     /** Makes an agent of root create the keeper, whose clocks continue from the given values. */
@@ -68,6 +76,9 @@ public final class NewFamily implements AutoCloseable {
         births = FamilyPlan.of(image.family(), image.firstPid());
         births.forEach(birth -> usedPids.add(birth.process().pid()));
         image.members().forEach(member -> member.settings().threads().forEach(thread -> usedPids.add(thread.tid())));
+        image.containers()
+                .forEach(container ->
+                        container.members().forEach(member -> containersByPid.put(member.pid(), container)));
         enterTimeNamespace(root, Clocks.offsetsFor(clocks));
         keeper = root.fork(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWIPC, 0, SIGCHLD);
         agents.put(FamilyPlan.KEEPER, keeper);
@@ -123,20 +134,45 @@ public final class NewFamily implements AutoCloseable {
 
     /** Creates the processes in their sessions and groups, and lets the zombies end. */
     public void createProcesses() {
-        for (FamilyPlan.Birth birth : births) {
+        // A container can only inherit a group whose number it does not see. So such groups must exist first.
+        create(births.stream()
+                .filter(birth -> containerOf(birth.process().pid()).isEmpty())
+                .toList());
+        create(births.stream()
+                .filter(birth -> containerOf(birth.process().pid()).isPresent())
+                .toList());
+        births.stream().map(FamilyPlan.Birth::process).filter(p -> !p.isAlive()).forEach(this::makeZombie);
+        // New processes get similar pids as at the old home. Otherwise, all moved jobs would count from 2.
+        image.containers().stream()
+                .filter(NewFamily::hasOwnPids)
+                .forEach(container -> agent(container.members().getFirst().pid())
+                        .write(
+                                LAST_PID,
+                                Integer.toString(container.members().stream()
+                                        .mapToInt(Container.Member::innerPid)
+                                        .max()
+                                        .orElseThrow())));
+        keeper.write(LAST_PID, Integer.toString(usedPids.last()));
+    }
+
+    private void create(List<FamilyPlan.Birth> part) {
+        for (FamilyPlan.Birth birth : part) {
             Kinship process = birth.process();
             Agent creator = agent(birth.creator());
             agents.put(
                     process.pid(),
-                    birth.isOrphan()
-                            ? createOrphan(creator, process.pid())
-                            : creator.fork(0, process.pid(), process.exitSignal()));
+                    containerOf(process.pid())
+                            .map(container -> createIn(container, birth))
+                            .orElseGet(() -> birth.isOrphan()
+                                    ? createOrphan(creator, process.pid())
+                                    : creator.fork(0, process.pid(), process.exitSignal())));
             if (process.session() == process.pid()) {
                 agent(process.pid()).require("setsid", Nr.SETSID);
             }
         }
-        List<Kinship> all = births.stream().map(FamilyPlan.Birth::process).toList();
-        Set<Integer> groups = all.stream().map(Kinship::group).collect(Collectors.toSet());
+        List<Kinship> all = part.stream().map(FamilyPlan.Birth::process).toList();
+        Set<Integer> groups =
+                births.stream().map(birth -> birth.process().group()).collect(Collectors.toSet());
         List<Kinship> followers =
                 all.stream().filter(p -> p.session() != p.pid()).toList();
         followers.stream().filter(p -> groups.contains(p.pid())).forEach(p -> joinGroup(p, p.pid()));
@@ -144,13 +180,77 @@ public final class NewFamily implements AutoCloseable {
                 .filter(p -> p.group() != 0)
                 .sorted(Comparator.comparing(p -> groups.contains(p.pid()))) // a founder leaves its group last
                 .forEach(p -> joinGroup(p, p.group()));
-        all.stream().filter(p -> !p.isAlive()).forEach(this::makeZombie);
-        // New processes get similar pids as at the old home. Otherwise, all moved jobs would count from 2.
-        keeper.write("/proc/sys/kernel/ns_last_pid", Integer.toString(usedPids.last()));
+    }
+
+    private Optional<Container> containerOf(int pid) {
+        return Optional.ofNullable(containersByPid.get(pid));
+    }
+
+    private static boolean hasOwnPids(Container container) {
+        return container.members().getFirst().innerPid() == 1;
+    }
+
+    /** Returns the number by which a process knows another one; -1 if it does not see that process. */
+    private int seenBy(int viewer, int pid) {
+        return containerOf(viewer)
+                .filter(NewFamily::hasOwnPids)
+                .map(container -> container.innerPid(pid).orElse(-1))
+                .orElse(pid);
     }
 
     private void joinGroup(Kinship process, int group) {
-        agent(process.pid()).require("joining process group " + group, Nr.SETPGID, 0, group);
+        Agent agent = agent(process.pid());
+        if (Kernel.call(Nr.GETPGID, agent.localPid()) != agent(group).localPid()) {
+            agent.require("joining process group " + group, Nr.SETPGID, 0, seenBy(process.pid(), group));
+        }
+    }
+
+    private Agent createIn(Container container, FamilyPlan.Birth birth) {
+        Kinship process = birth.process();
+        Agent parent = agent(process.parent());
+        if (process.pid() != container.members().getFirst().pid()) {
+            return forkAs(
+                    process.pid(),
+                    () -> parent.fork(
+                            0, hasOwnPids(container) ? seenBy(process.pid(), process.pid()) : 0, process.exitSignal()));
+        }
+        // The user must own the namespaces, but the parent is still root. So a sibling creates the process.
+        int siblingPid = sparePid();
+        Agent first;
+        try (Agent sibling = birth.isOrphan()
+                ? createOrphan(agent(birth.creator()), siblingPid)
+                : parent.fork(0, siblingPid, process.exitSignal())) {
+            if (process.group() != 0 && containerOf(process.group()).isEmpty()) {
+                sibling.require("joining process group " + process.group(), Nr.SETPGID, 0, process.group());
+            }
+            MemberSettingsCalls.prepare(sibling, image.member(process.pid()).settings());
+            sibling.become(user);
+            first = forkAs(
+                    process.pid(),
+                    () -> sibling.fork(
+                            CLONE_PARENT | CLONE_NEWUSER | CLONE_NEWNS | (hasOwnPids(container) ? CLONE_NEWPID : 0),
+                            0,
+                            0));
+        }
+        parent.require("waitid", Nr.WAITID, P_PID, siblingPid, 0, WEXITED_ALL);
+        String files = "/proc/" + process.pid();
+        keeper.write(files + "/setgroups", "deny");
+        keeper.write(files + "/uid_map", idMap(container.uid(), user.uid()));
+        keeper.write(files + "/gid_map", idMap(container.gid(), user.gid()));
+        return first;
+    }
+
+    private static String idMap(int inner, int outer) {
+        return Integer.toUnsignedString(inner) + " " + Integer.toUnsignedString(outer) + " 1";
+    }
+
+    /** A process of a container may not choose the pid that its child has in the job. */
+    private Agent forkAs(int pid, Supplier<Agent> fork) {
+        keeper.write(LAST_PID, Integer.toString(pid - 1));
+        Agent child = fork.get();
+        agents.put(pid, child);
+        keeper.require("creating process " + pid, Nr.KILL, pid, 0);
+        return child;
     }
 
     private Agent createOrphan(Agent sessionLeader, int pid) {
@@ -165,16 +265,19 @@ public final class NewFamily implements AutoCloseable {
 
     private void makeZombie(Kinship process) {
         Agent zombie = agent(process.pid());
-        zombie.become(user);
+        if (containerOf(process.pid()).isEmpty()) {
+            zombie.become(user);
+        }
+        int pid = seenBy(process.parent(), process.pid());
         int signal = process.zombieStatus() & SIGNAL_BITS;
         if (signal == 0) {
             zombie.endBy(Nr.EXIT, process.zombieStatus() >> Byte.SIZE);
         } else {
             zombie.call(Nr.RT_SIGACTION, signal, struct(ProcessImage.SIGACTION_BYTES), 0, Long.BYTES);
             zombie.call(Nr.RT_SIGPROCMASK, SIG_UNBLOCK, longs(Signals.bit(signal)), 0, Long.BYTES);
-            zombie.endBy(Nr.KILL, process.pid(), signal);
+            zombie.endBy(Nr.KILL, pid, signal);
         }
-        agent(process.parent()).require("waitid", Nr.WAITID, P_PID, process.pid(), 0, WEXITED_ALL | WNOWAIT);
+        agent(process.parent()).require("waitid", Nr.WAITID, P_PID, pid, 0, WEXITED_ALL | WNOWAIT);
     }
 
     private int sparePid() {
@@ -185,9 +288,30 @@ public final class NewFamily implements AutoCloseable {
         return pid;
     }
 
-    /** Starts an agent of the user inside the job's namespaces. */
-    public UserAgent startUserAgent() {
-        return new UserAgent(keeper.fork(0, sparePid(), SIGCHLD), user, 0);
+    /** Starts an agent of the user, which sees the mounts of a process of the job. With 0, it sees the keeper's. */
+    public UserAgent startUserAgent(int modelPid) {
+        return new UserAgent(keeper.fork(0, sparePid(), SIGCHLD), user, modelPid);
+    }
+
+    /** Returns the agent for a process, with the rights of the user. */
+    Agent prepare(JobImage.Member member) {
+        Agent agent = agent(member.pid());
+        MemberSettingsCalls.prepare(agent, member.settings());
+        if (containerOf(member.pid()).isEmpty()) {
+            MemberSettingsCalls.become(agent, user);
+        }
+        return agent;
+    }
+
+    /** Creates a thread of a process. In a container without own pids, only the keeper may choose the thread's id. */
+    void createThread(int pid, ThreadRebuild threads, int tid) {
+        if (containerOf(pid).map(NewFamily::hasOwnPids).orElse(true)) {
+            threads.create(tid);
+            return;
+        }
+        keeper.write(LAST_PID, Integer.toString(tid - 1));
+        threads.createWithNextId(tid);
+        keeper.write(LAST_PID, Integer.toString(usedPids.last()));
     }
 
     /** Returns the agent with a pid of the job. */

@@ -5,11 +5,11 @@ import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
 import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
 import static org.fulcrum.runtime.abi.FileControl.TFD_IOC_SET_TICKS;
 import static org.fulcrum.runtime.abi.OpenFlags.MFD_ALLOW_SEALING;
-import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
 import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
 import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
@@ -26,21 +26,25 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.files.BodyFiles;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.job.Container;
 import org.fulcrum.runtime.platform.job.JobFile;
 import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.MemberFiles;
 import org.fulcrum.runtime.platform.job.OpenFile;
+import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /**
@@ -48,6 +52,7 @@ import org.fulcrum.runtime.platform.job.ScratchEntry;
  * runtime. Must be closed before the job resumes, or its pipes would never end.
  */
 public final class NewFiles implements AutoCloseable {
+    private static final int PIPE_BYTES = 64 << 10;
     private static final int REOPEN_FLAGS = ~(O_CREAT | O_EXCL | O_TRUNC | O_TMPFILE);
 
     private final UserAgent agent;
@@ -58,6 +63,7 @@ public final class NewFiles implements AutoCloseable {
     private final List<Integer> files = new ArrayList<>();
     private final List<Integer> openFiles = new ArrayList<>();
     private final Map<String, Integer> opened = new HashMap<>();
+    private final Map<String, Integer> pipesByRelay = new HashMap<>();
     private final BodyFiles mappedFiles = new BodyFiles();
 
     /** Takes over an agent inside the job's namespaces. */
@@ -78,14 +84,17 @@ public final class NewFiles implements AutoCloseable {
         }
     }
 
-    /** Creates everything. The contents of scratch files come first, and then those of copies. */
-    public void create(ScratchWriter.Contents contents) throws IOException {
+    /** Creates everything. The contents of scratch files come first, then those of copies, then those of containers. */
+    public void create(NewFamily family, ScratchWriter.Contents contents) throws IOException {
         ScratchWriter scratch = new ScratchWriter(agent);
         for (ScratchEntry entry : image.scratch()) {
             scratch.create(entry, entry.path(), contents);
         }
         for (JobFile file : image.files()) {
             files.add(pool.add(find(file, contents)));
+        }
+        for (Container container : image.containers()) {
+            enter(family, container, contents);
         }
         // Listeners come first, so that no new connection takes one of their ports.
         Map<Integer, Integer> byIndex = new TreeMap<>();
@@ -114,9 +123,30 @@ public final class NewFiles implements AutoCloseable {
         image.scratch().reversed().forEach(entry -> scratch.finish(entry, entry.path()));
     }
 
+    /** Opens files through the mounts of their container. Otherwise, a directory would lead out of the container. */
+    private void enter(NewFamily family, Container container, ScratchWriter.Contents contents) throws IOException {
+        int firstPid = container.members().getFirst().pid();
+        NewContainer created = new NewContainer(container, family.agent(firstPid));
+        created.mount();
+        try (UserAgent inside = family.startUserAgent(firstPid)) {
+            created.fill(inside, contents);
+            for (Container.File file : container.files()) {
+                int inner = pool.add(inside.open(file.path(), O_PATH));
+                int outer = files.set(file.index(), inner);
+                if (outer >= 0
+                        && !FileStatus.of(outer)
+                                .key()
+                                .equals(FileStatus.of(inner).key())) {
+                    throw new IOException("a container would find another file at " + file.path());
+                }
+            }
+        }
+    }
+
     /** Returns a descriptor with O_PATH. */
     private int find(JobFile file, ScratchWriter.Contents contents) throws IOException {
         return switch (file) {
+            case JobFile.InContainer _ -> -1;
             case JobFile.Local local -> agent.open(local.path(), O_PATH);
             case JobFile.Shared shared -> agent.open(shared.path(), O_PATH);
             case JobFile.Equal equal -> {
@@ -184,7 +214,7 @@ public final class NewFiles implements AutoCloseable {
                 yield fd;
             }
             case OpenFile.EventPoll _ -> createBy(Nr.EPOLL_CREATE1, 0);
-            case OpenFile.Freed _ -> -1;
+            case OpenFile.Freed _, OpenFile.Relayed _ -> -1;
         };
     }
 
@@ -192,21 +222,40 @@ public final class NewFiles implements AutoCloseable {
         return pool.add(agent.take(agent.require("creating a descriptor for events", nr, arguments)));
     }
 
+    /** Creates the pipe of a relay, and returns the pump's end. */
+    public int createRelayPipe(Relay relay) {
+        int capacity = Math.max(PIPE_BYTES, relay.queued().length);
+        int reading = channels.pipe(new OpenFile.PipeEnd(relay.id(), "", capacity, relay.queued(), false), O_RDONLY);
+        int writing = channels.pipe(new OpenFile.PipeEnd(relay.id(), "", capacity, new byte[0], false), O_WRONLY);
+        pipesByRelay.put(relay.id(), relay.isInput() ? reading : writing);
+        return relay.isInput() ? writing : reading;
+    }
+
+    /** Returns the working directory of the first process, with O_PATH. */
+    public int workingDirectory() {
+        return directory(image.first().files().directory());
+    }
+
     /** Returns the open file for a descriptor of the job. */
     int openFile(MemberFiles.Descriptor descriptor) {
         OpenFile file = image.openFiles().get(descriptor.openFile());
-        if (!(file.content() instanceof OpenFile.Freed)) {
-            return openFiles.get(descriptor.openFile());
-        }
-        boolean isInput = descriptor.number() == 0 || (file.flags() & O_ACCMODE) == O_RDONLY;
-        return opened.computeIfAbsent(
-                isInput ? "/dev/null" : image.outputPath(),
-                path -> pool.add(agent.take(agent.require(
-                        "opening " + path,
-                        Nr.OPEN,
-                        path,
-                        isInput ? O_RDWR : O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW,
-                        0600))));
+        boolean isInput = file.isInput(descriptor.number());
+        return switch (file.content()) {
+            case OpenFile.Relayed(String input, String output) -> {
+                int pipe =
+                        Objects.requireNonNull(pipesByRelay.get(isInput ? input : output), "the image lacks a relay");
+                Kernel.call(Nr.FCNTL, pipe, F_SETFL, file.flags() & O_NONBLOCK);
+                yield pipe;
+            }
+            case OpenFile.Freed _ ->
+                opened.computeIfAbsent(
+                        isInput ? "/dev/null" : image.outputName(),
+                        name -> pool.add(agent.openIn(
+                                workingDirectory(),
+                                name,
+                                isInput ? O_RDWR : O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW)));
+            default -> openFiles.get(descriptor.openFile());
+        };
     }
 
     /** Returns a directory, with O_PATH. */

@@ -50,6 +50,7 @@ import org.fulcrum.runtime.platform.job.MemberFiles;
 /** Turns an agent into a process of the job. The process dies with its tracer until it is complete. */
 public final class NewMember implements AutoCloseable {
     private final JobImage.Member member;
+    private final NewFamily family;
     private final JobUser user;
     private final NewFiles files;
     private final CapturedProcess captured;
@@ -58,9 +59,9 @@ public final class NewMember implements AutoCloseable {
     private final HomeVdso vdso;
     private final MemoryLayout layout;
 
-    /** Prepares an agent of root. {@code oldVdso} is the vdso of the old home. */
+    /** Prepares the member's agent. {@code oldVdso} is the vdso of the old home. */
     public NewMember(
-            Agent agent,
+            NewFamily family,
             JobImage.Member member,
             JobUser user,
             NewFiles files,
@@ -70,12 +71,14 @@ public final class NewMember implements AutoCloseable {
         this.user = user;
         this.files = files;
         this.captured = captured;
-        MemberSettingsCalls.prepare(agent, member.settings(), user);
+        this.family = family;
+        Agent agent = family.prepare(member);
+
         enter(agent, files.directory(member.files().directory()));
         ProcessImage image = captured.image();
         ProcessImage numbered = image.with(member.files().withFileNumbers(image.mappings()));
         tracer = Tracer.atHome(agent.localPid());
-        process = new TracedProcess(tracer.ptrace(), agent.localPid(), member.pid());
+        process = new TracedProcess(tracer.ptrace(), agent.localPid(), image.pid());
         vdso = new HomeVdso(process, oldVdso, image.mappings());
         layout = new MemoryLayout(process, numbered, captured.pageRuns(), List.of(), vdso);
     }
@@ -130,7 +133,9 @@ public final class NewMember implements AutoCloseable {
                 hooks.setRawLead(rawLeadNanos);
             }
             ThreadRebuild threads = new ThreadRebuild(process, image);
-            threads.create();
+            image.tids().stream()
+                    .filter(tid -> !process.has(tid))
+                    .forEach(tid -> family.createThread(member.pid(), threads, tid));
             threads.restoreSignalActions();
             BreakpointGuard guard = new BreakpointGuard(process);
             guard.remove(image.signalActions());

@@ -22,8 +22,7 @@ public record ProcessId(int pid, long startTicks) {
 
     /** Returns a process and its ancestors. */
     public static Stream<ProcessId> lineOf(int pid) {
-        return Stream.iterate(pid, next -> next > 1, next -> ProcFs.parent(next).orElse(0))
-                .map(ProcessId::of);
+        return ProcFs.withAncestors(pid).stream().map(ProcessId::of);
     }
 
     /** Returns whether the process exists, perhaps as a zombie. */

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.platform.Vma;
@@ -363,5 +365,21 @@ public final class ProcFs {
         } catch (IOException gone) {
             return List.of();
         }
+    }
+
+    /** Returns a process and its ancestors. */
+    public static List<Integer> withAncestors(int pid) {
+        return Stream.iterate(pid, next -> next > 0, next -> parent(next).orElse(0))
+                .toList();
+    }
+
+    /** Sorts processes, so that each one comes after its ancestors. */
+    public static List<Integer> parentsFirst(Set<Integer> pids) {
+        Map<Integer, Integer> depths = pids.stream()
+                .collect(Collectors.toMap(pid -> pid, pid -> withAncestors(pid).size()));
+        return pids.stream()
+                .sorted()
+                .sorted(Comparator.comparingInt(pid -> depths.getOrDefault(pid, 0)))
+                .toList();
     }
 }

@@ -135,8 +135,7 @@ public final class InterruptedWaits {
         if (r.origRax() >= 0 && isTimed(r)) {
             shorten(r, elapsedNanos);
         } else if (r.origRax() >= 0) {
-            boolean hasMask =
-                    r.origRax() == Nr.PPOLL && r.argument(3) != 0 || r.origRax() == Nr.PSELECT6 && r.argument(5) != 0;
+            boolean hasMask = CallMask.isGiven((int) r.origRax(), r.arguments());
             remainingTimeout.shorten(
                     (int) r.origRax(), r.arguments(), elapsedNanos, hasMask ? MIN_SIGNAL_TIMEOUT_NANOS : 0);
         }

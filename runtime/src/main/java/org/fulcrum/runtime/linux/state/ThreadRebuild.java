@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.PidNamespace;
 import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.linux.proc.WaitStatus;
 import org.fulcrum.runtime.linux.trace.Injection;
@@ -67,21 +68,35 @@ public final class ThreadRebuild {
         args.putLong(CLONE_ARGS_SET_TID_SIZE, 1);
         long at = payload.add(args.array());
         payload.write();
-        process.add(tid, createThread(process, "creating thread " + tid, at));
+        process.add(tid, createThread(process, process.leader(), "creating thread " + tid, at));
+        process.blockSignals(tid);
+    }
+
+    /** Like {@link #create(int)}, if {@code tid} is the next id of the PID namespace. */
+    public void createWithNextId(int tid) {
+        process.add(tid, createThread(process));
+        if (PidNamespace.innerId(process.hostTid(tid)) != tid) {
+            throw new IllegalStateException("thread " + tid + " has got another id");
+        }
         process.blockSignals(tid);
     }
 
     /** Creates a thread for the runtime, which stays stopped. Returns its thread id on this node. */
     public static int createThread(TracedProcess process) {
+        return createThreadFrom(process, process.leader());
+    }
+
+    /** Like {@link #createThread(TracedProcess)}. The new thread inherits the restrictions of its creator. */
+    public static int createThreadFrom(TracedProcess process, int creator) {
         Injection.Payload payload = process.injection().new Payload();
         ByteBuffer args = ByteBuffer.allocate(CLONE_ARGS_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         long at = payload.add(args.putLong(0, THREAD_FLAGS).array());
         payload.write();
-        return createThread(process, "creating a thread", at);
+        return createThread(process, creator, "creating a thread", at);
     }
 
-    private static int createThread(TracedProcess process, String action, long args) {
-        process.callOrThrow(process.leader(), action, Nr.CLONE3, args, CLONE_ARGS_BYTES);
+    private static int createThread(TracedProcess process, int creator, String action, long args) {
+        process.callOrThrow(creator, action, Nr.CLONE3, args, CLONE_ARGS_BYTES);
         int hostTid = process.injection().newTid();
         WaitStatus first = process.ptrace().await(hostTid);
         if (!first.stopped()) {

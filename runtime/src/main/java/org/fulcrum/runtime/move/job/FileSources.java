@@ -1,11 +1,14 @@
 package org.fulcrum.runtime.move.job;
 
 import static org.fulcrum.runtime.abi.FileControl.F_GET_SEALS;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
@@ -26,6 +30,7 @@ import org.fulcrum.runtime.linux.inventory.ScratchListing;
 import org.fulcrum.runtime.linux.inventory.UsedFile;
 import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
 import org.fulcrum.runtime.linux.job.SharingProof;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.job.JobFile;
@@ -64,14 +69,34 @@ final class FileSources {
         }
     }
 
-    List<String> scratchDirectories() {
-        return JobContext.SCRATCH_DIRECTORIES.stream()
+    List<String> scratchDirectories(List<String> configured) {
+        return configured.stream()
                 .filter(directory -> FileStatus.of(agent, directory)
                         .filter(status -> status.type() == S_IFDIR)
                         .isPresent())
                 .filter(directory ->
                         target.isEmpty() ? !directory.equals("/var/tmp") : !proof.isSharedDirectory(directory))
                 .toList();
+    }
+
+    /** A program closes its temporary files and opens them again, so a search of its descriptors would miss them. */
+    void checkTemporaryDirectories(Set<Integer> members, JobInventory inventory) {
+        for (int pid : target.isPresent() ? members : Set.<Integer>of()) {
+            String name = ProcFs.environment(pid).getOrDefault("TMPDIR", "");
+            try (DescriptorPool pool = new DescriptorPool()) {
+                int fd = name.startsWith("/") ? pool.add(agent.tryOpen(name, O_PATH | O_DIRECTORY)) : -1;
+                String path = FileCalls.link(RUNTIME, "/proc/self/fd/" + fd);
+                if (fd >= 0 && !inventory.scope().isScratch(path) && !proof.isSharedDirectory(path)) {
+                    inventory
+                            .findings()
+                            .block(
+                                    Obstacle.LOCAL_FILE,
+                                    pid,
+                                    "its TMPDIR " + path
+                                            + " exists only on this node; add that disk to run.scratch on all nodes");
+                }
+            }
+        }
     }
 
     /** Compares the files that the job only reads. With {@code waits}, both nodes get 10 s to compute hashes. */
@@ -174,23 +199,13 @@ final class FileSources {
 
     private static JobFile refuse(UsedFile file, JobInventory inventory, Obstacle kind, String cause) {
         String text = file.path() + " " + cause;
-        if (!file.has(Use.STREAM)) {
+        if (!file.has(Use.STREAM) || !inventory.replaceStream(file, text)) {
             inventory
                     .findings()
                     .block(
                             kind,
                             file.pid(),
                             text + "; keep the job's files on shared storage, or in a directory of its own in /tmp");
-        } else if (inventory.scope().nohup()) {
-            inventory
-                    .findings()
-                    .warn(
-                            Obstacle.STREAM,
-                            file.pid(),
-                            text + "; output continues in " + inventory.scope().outputName());
-            inventory.free(file);
-        } else {
-            inventory.findings().block(Obstacle.STREAM, file.pid(), text + "; free the job from it with --nohup");
         }
         return new JobFile.Local("/dev/null");
     }

@@ -29,6 +29,7 @@ final class Handover {
     private volatile boolean attended;
     private volatile boolean ended;
     private volatile Optional<String> doubt = Optional.empty();
+    private boolean hasLocks = true;
     private String loggedDoubt = "";
 
     /**
@@ -157,12 +158,14 @@ final class Handover {
     private void enter(JobHandover next) throws IOException {
         if (next != record.state()) {
             if (next.runs()) {
+                hasLocks = true;
                 copy.setLocks(record.copy().locks(), true);
             }
             store(record.with(next));
         }
-        if (next == JobHandover.HANDED_OVER) {
+        if (next == JobHandover.HANDED_OVER && hasLocks) {
             copy.setLocks(record.copy().locks(), false);
+            hasLocks = false;
         } else if (next.isFinal() && !ended) {
             new MoveOutcome(context, records, record, copy).carryOut();
             copy.delete();

@@ -53,7 +53,7 @@ final class Handovers {
         }
         try {
             records.store(record);
-            MoveRecords.createPrivate(handover.copy().directory());
+            RecordFiles.createPrivate(handover.copy().directory());
             return handover;
         } catch (IOException | RuntimeException e) {
             end(record);

@@ -27,4 +27,9 @@ public record Job(
     Job atNewHome(int pid, long startTicks, int keeper) {
         return new Job(id, name, command, uid, user, startedMillis, epoch + 1, pid, startTicks, keeper);
     }
+
+    /** Returns the name of the file that receives the output after {@code --nohup}. */
+    String outputName() {
+        return "fulcrum-" + id + ".out";
+    }
 }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.postal.codec.FrameReader;
@@ -36,6 +37,7 @@ import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.job.FamilyPlan;
 import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -137,8 +139,9 @@ final class JobArrival implements AutoCloseable {
 
     private void receive(JobMessage.Build build, Handover begun) throws IOException {
         JobImage image = build.image();
-        if (!JobContext.SCRATCH_DIRECTORIES.containsAll(image.scratchDirectories())) {
-            throw new IOException("this node has other scratch directories");
+        if (!context.home().scratchDirectories().containsAll(image.scratchDirectories())) {
+            throw new IOException(
+                    "this node has other scratch directories; give run.scratch the same value on all nodes");
         }
         String moveId = begun.record().moveId();
         try (NewFamily family = new NewFamily(root(), image, offer.user(), build.clocks());
@@ -148,7 +151,7 @@ final class JobArrival implements AutoCloseable {
             family.mount(moveId);
             family.createProcesses();
             ProcessId first = ProcessId.of(family.agent(image.firstPid()).localPid());
-            List<FrozenCopy.Locks> locks = buildMembers(build, family, begun.copy());
+            List<FrozenCopy.Locks> locks = buildMembers(build, family, begun);
             NativeMemory path = NativeMemory.ofString(records.statusFile(moveId).toString());
             int status = pool.add(RUNTIME.require(
                     "creating the job's status file",
@@ -169,14 +172,23 @@ final class JobArrival implements AutoCloseable {
         link.send(new JobMessage.Report(moveId, begun.answer(oldHome)));
     }
 
-    private List<FrozenCopy.Locks> buildMembers(JobMessage.Build build, NewFamily family, FrozenCopy copy)
+    private List<FrozenCopy.Locks> buildMembers(JobMessage.Build build, NewFamily family, Handover begun)
             throws IOException {
         List<FrozenCopy.Locks> locks = new ArrayList<>();
         VdsoImage vdso = new VdsoImage(build.vdso());
         try (NewFiles files = new NewFiles(
-                family.startUserAgent(), build.image(), context.moves().hashes())) {
+                family.startUserAgent(0), build.image(), context.moves().hashes())) {
             StaleCaches.drop(agent(), build.image(), offer.job().startedMillis());
-            files.create(link::receiveFile);
+            files.create(family, link::receiveFile);
+            for (Relay relay : build.image().relays()) {
+                context.pumps()
+                        .start(
+                                root(),
+                                begun.record(),
+                                relay,
+                                files.createRelayPipe(relay),
+                                OptionalInt.of(files.workingDirectory()));
+            }
             context.reached(JobFaultPoint.JOB_FILES_CREATED);
             link.send(new JobMessage.Done());
             StreamSocket socket = pages.copy()
@@ -186,11 +198,10 @@ final class JobArrival implements AutoCloseable {
             for (JobImage.Member member : build.image().members()) {
                 CapturedProcess captured = ImageCodec.capturedProcess(new FrameReader(
                         link.receive(JobMessage.MemberImage.class).captured()));
-                try (NewMember process =
-                        new NewMember(family.agent(member.pid()), member, offer.user(), files, captured, vdso)) {
+                try (NewMember process = new NewMember(family, member, offer.user(), files, captured, vdso)) {
                     ProcessId id = ProcessId.of(process.localPid());
                     process.receiveMemory(socket);
-                    copy.recordOf(id).saveUndo(process.complete(build.rawLeadNanos()));
+                    begun.copy().recordOf(id).saveUndo(process.complete(build.rawLeadNanos()));
                     if (!member.files().locks().isEmpty()) {
                         locks.add(new FrozenCopy.Locks(id, member.files().locks()));
                     }

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.move.job;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -15,6 +14,7 @@ import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.move.rules.Admission;
 import org.fulcrum.runtime.move.rules.EngineSettings;
+import org.fulcrum.runtime.move.rules.PauseEstimate;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.job.JobUser;
@@ -34,9 +34,9 @@ record JobContext(
         ManagedProcesses processes,
         IntFunction<CompletableFuture<MoveResult>> bringHome,
         Agent.Programs programs,
+        Pumps pumps,
+        PauseEstimate pauses,
         JobHome home) {
-    /** A job gets private versions of these directories, unless both nodes share them. */
-    static final List<String> SCRATCH_DIRECTORIES = List.of("/tmp", "/var/tmp", "/dev/shm");
 
     String self() {
         return settings.nodeName();

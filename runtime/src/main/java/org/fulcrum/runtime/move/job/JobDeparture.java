@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.api.MoveCost;
@@ -15,11 +17,14 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.linux.inventory.CallerStreams;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.wire.Frames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,7 +154,7 @@ final class JobDeparture {
         frozenNanos = System.nanoTime();
         try (JobFreeze freeze = new JobFreeze(context, handover)) {
             Set<Integer> members = freeze.freeze();
-            if (!handover.record().firstProcess().isAlive()) {
+            if (!ExitWatch.runs(job.firstPid(), job.firstStartTicks())) {
                 throw new MoveFailed("ended", "the job has ended", true);
             }
             context.reached(JobFaultPoint.JOB_FROZEN);
@@ -162,7 +167,7 @@ final class JobDeparture {
                 pageBytes = sender.pageBytes();
                 blockers = blockers(examination.offer(members, pageBytes + found.fileBytes(true)));
                 if (blockers.isEmpty()) {
-                    sender.send(pages);
+                    sender.send(pages, startRelays(handover.record(), found));
                     context.reached(JobFaultPoint.JOB_SENT);
                     JobMessage unusedPrepared = link.receive(JobMessage.Done.class);
                     freeze.leaveWaiting();
@@ -177,6 +182,16 @@ final class JobDeparture {
                 return blockers;
             }
         }
+    }
+
+    /** Starts the pumps for the streams of this node. Returns all relays of the job. */
+    private List<Relay> startRelays(MoveRecord record, JobExamination.Result found) throws IOException {
+        List<Relay> relays = new ArrayList<>(found.relays());
+        for (CallerStreams.Stream stream : found.inventory().callerStreams()) {
+            relays.add(new Relay(stream.relayId(), context.self(), stream.isInput(), 0, new byte[0]));
+            context.pumps().start(examination.root(), record, relays.getLast(), stream.fd(), OptionalInt.empty());
+        }
+        return relays;
     }
 
     private void commit(Handover handover) throws IOException {

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.move.job;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,8 +12,10 @@ import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.inventory.Containers;
 import org.fulcrum.runtime.linux.inventory.JobFindings;
 import org.fulcrum.runtime.linux.inventory.JobInventory;
 import org.fulcrum.runtime.linux.inventory.JobScope;
@@ -20,13 +24,13 @@ import org.fulcrum.runtime.linux.inventory.ScratchListing;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.move.process.ManagedProcess;
-import org.fulcrum.runtime.move.rules.PauseEstimate;
 import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 import org.fulcrum.runtime.platform.job.JobFile;
 import org.fulcrum.runtime.platform.job.JobUser;
 import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /** Examines a job and a possible new home, before the freeze and again after it. Used by one thread. */
@@ -45,6 +49,7 @@ final class JobExamination implements AutoCloseable {
     private final Job job;
     private final JobMoves.Options options;
     private final Optional<JobLink> target;
+    private final Agent root;
     private final UserAgent agent;
     private final FileSources sources;
 
@@ -52,15 +57,26 @@ final class JobExamination implements AutoCloseable {
      * The result of one examination. Must be closed soon.
      *
      * @param files the source of each of the inventory's files
+     * @param relays the relays that the job has from earlier moves
      */
-    record Result(JobInventory inventory, List<ScratchEntry> scratch, List<JobFile> files) implements AutoCloseable {
+    record Result(
+            JobInventory inventory,
+            List<ScratchEntry> scratch,
+            List<JobFile> files,
+            List<ContainerFiles> containers,
+            List<Relay> relays)
+            implements AutoCloseable {
         List<Reason> reasons() {
             return inventory.findings().reasons();
         }
 
         /** Returns the size of the files that must be copied, or of those among them that are memory. */
         long fileBytes(boolean onlyMemory) {
-            return scratch.stream()
+            return containers.stream()
+                            .flatMap(container -> container.entries().stream())
+                            .mapToLong(ScratchEntry::size)
+                            .sum()
+                    + scratch.stream()
                             .filter(entry ->
                                     entry.hasContent() && (!onlyMemory || FileCalls.isIn(entry.path(), "/dev/shm")))
                             .mapToLong(ScratchEntry::size)
@@ -75,6 +91,7 @@ final class JobExamination implements AutoCloseable {
 
         @Override
         public void close() {
+            containers.forEach(ContainerFiles::close);
             inventory.close();
         }
     }
@@ -88,8 +105,18 @@ final class JobExamination implements AutoCloseable {
         if (user.uid() != job.uid()) {
             throw new IOException("its first process now belongs to another user");
         }
-        agent = context.agentOf(user, job.keeperPid());
+        root = Agent.start(context.programs());
+        try {
+            agent = new UserAgent(root.fork(0, 0, SIGCHLD), user, job.keeperPid());
+        } catch (RuntimeException e) {
+            root.close();
+            throw e;
+        }
         sources = new FileSources(agent, context.moves().hashes(), target);
+    }
+
+    Agent root() {
+        return root;
     }
 
     UserAgent agent() {
@@ -138,7 +165,7 @@ final class JobExamination implements AutoCloseable {
         return Verdict.of(
                 reasons.stream().distinct().toList(),
                 bytes,
-                new PauseEstimate().millis(bytes) + MILLIS_PER_PROCESS * members.size());
+                context.pauses().millis(bytes) + MILLIS_PER_PROCESS * members.size());
     }
 
     /** Asks the target whether it accepts the job with this much memory. */
@@ -163,29 +190,44 @@ final class JobExamination implements AutoCloseable {
 
     Result examine(Set<Integer> members, boolean waitsForHashes) throws IOException {
         int model = job.keeperPid() == 0 ? JobUnits.parent() : job.keeperPid();
+        Pumps.Snapshot pumps = context.pumps().snapshot(job.id());
         JobScope scope = new JobScope(
                 job.firstPid(),
                 agent.user(),
                 model,
-                sources.scratchDirectories(),
+                sources.scratchDirectories(context.home().scratchDirectories()),
                 options.nohup(),
-                "fulcrum-" + job.id() + ".out");
+                job.outputName(),
+                job.id() + "-" + job.epoch() + "-",
+                pumps.contentByPipe());
         JobInventory inventory = JobInventory.of(members, scope);
+        List<ContainerFiles> containers = new ArrayList<>();
         try {
+            for (Containers.Found found : inventory.containers()) {
+                NodeTies.checkNamespaceLimit(root, agent.user(), found.firstPid(), inventory.findings());
+                containers.add(new ContainerFiles(root, agent.user(), found));
+                containers.getLast().list();
+            }
             NodeTies.checkControlGroups(members, inventory.findings());
             NodeTies.checkSystemV(agent, job.startedMillis(), inventory.findings());
             ScratchListing scratch = new ScratchListing(
                     agent, inventory.files(), job.keeperPid() == 0 ? job.startedMillis() - START_TOLERANCE_MILLIS : 0);
             scope.scratchDirectories().forEach(directory -> scratch.add(directory, directory));
             warnOfOlderFiles(scratch.leftBehind(), inventory.findings());
+            sources.checkTemporaryDirectories(members, inventory);
             sources.compare(inventory, waitsForHashes);
             return new Result(
                     inventory,
                     scratch.entries(),
                     inventory.files().stream()
-                            .map(file -> sources.sourceOf(file, inventory, scratch))
-                            .toList());
+                            .map(file -> containers.stream().anyMatch(container -> container.owns(file))
+                                    ? new JobFile.InContainer()
+                                    : sources.sourceOf(file, inventory, scratch))
+                            .toList(),
+                    containers,
+                    pumps.relays());
         } catch (IOException | RuntimeException e) {
+            containers.forEach(ContainerFiles::close);
             inventory.close();
             throw e;
         }
@@ -206,5 +248,6 @@ final class JobExamination implements AutoCloseable {
     @Override
     public void close() {
         agent.close();
+        root.close();
     }
 }

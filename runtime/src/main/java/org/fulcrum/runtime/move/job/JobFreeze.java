@@ -1,18 +1,17 @@
 package org.fulcrum.runtime.move.job;
 
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.linux.job.FrozenMember;
 import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.move.rules.Finding;
@@ -72,12 +71,7 @@ final class JobFreeze implements AutoCloseable {
                 return members;
             }
             // Parents come first: after vfork(2), a parent stops only when its child has started a program.
-            Map<Integer, Long> depths = members.stream()
-                    .collect(Collectors.toMap(
-                            pid -> pid, pid -> ProcessId.lineOf(pid).count()));
-            for (int pid : members.stream()
-                    .sorted(Comparator.comparingLong(member -> depths.getOrDefault(member, 0L)))
-                    .toList()) {
+            for (int pid : ProcFs.parentsFirst(members)) {
                 freezeProcess(ProcessId.of(pid));
             }
             earlier = members;

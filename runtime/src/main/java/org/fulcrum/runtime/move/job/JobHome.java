@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.move.job;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -17,6 +18,9 @@ public interface JobHome {
 
     /** Returns why this node does not accept a job: its availability, {@code run.accept}, or the job's user. */
     Optional<String> refusal(Job job);
+
+    /** Returns the directories of which a job gets private versions, unless both nodes share them. */
+    List<String> scratchDirectories();
 
     /** Returns whether a drain of this node is ordered, so that the machine may shut down at any time. */
     boolean isDrained();

@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 
 import java.io.IOException;
+import java.util.Optional;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -29,6 +30,9 @@ final class JobLink implements AutoCloseable {
 
     /** Type of a frame with bytes of a file. Its sequence is their offset. */
     private static final int CONTENT = 2;
+
+    /** Type of a frame with a packet of a pump. */
+    private static final int PACKET = 3;
 
     private static final int CONTENT_BYTES = 256 << 10;
 
@@ -92,6 +96,23 @@ final class JobLink implements AutoCloseable {
         } catch (IOException e) {
             return Failures.describe(e instanceof PeerFailed ? e : failure);
         }
+    }
+
+    void sendPacket(byte[] packet) throws IOException {
+        stream.send(PACKET, 0, packet);
+    }
+
+    /** Returns the next packet of a pump. Without {@code waits}, the result is empty if none has arrived. */
+    Optional<byte[]> receivePacket(boolean waits) throws IOException {
+        if (waits) {
+            stream.receive();
+        } else if (!stream.receiveNow()) {
+            return Optional.empty();
+        }
+        if (stream.type() != PACKET) {
+            throw new IOException("received " + received(JobMessage.class) + " instead of a packet");
+        }
+        return Optional.of(stream.payload());
     }
 
     /** Sends a file of the user. Another job of the user may have removed the file meanwhile. */

@@ -70,6 +70,9 @@ public sealed interface JobMessage {
     /** Asks for the content of a scratch file. */
     record Fetch(String path) implements JobMessage {}
 
+    /** Connects the two pumps of a relay. Their packets follow. */
+    record Connect(String relayId) implements JobMessage {}
+
     /** A step has succeeded. */
     record Done() implements JobMessage {}
 

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.move.job;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Verdict;
@@ -57,7 +58,13 @@ public interface JobMoves {
     /** Returns the directories with the scratch files of a job that has moved to this node, as far as they exist. */
     List<String> scratchDirectories(Job job);
 
-    /** Returns whether a process is a stub, a child of a stub, or a part of a frozen copy. */
+    /** Returns the jobs that have left, but use streams of this node. With {@code frees}, also begins to free them. */
+    Set<String> relayedJobs(boolean frees);
+
+    /** Returns whether a shutdown may have sent a signal to a process that stands in for a job. May wait for 2 s. */
+    boolean isOfShutdown(int signal, int senderPid, boolean isFromOwner);
+
+    /** Returns whether a process is a pump, a stub, a child of a stub, or a part of a frozen copy. */
     boolean owns(int pid);
 
     /** Returns the id of the job for which a process of this node is the stub. */

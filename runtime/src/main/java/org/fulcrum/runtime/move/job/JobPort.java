@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves the connections that other nodes of the site open for job moves. The first message selects the service. */
-record JobPort(JobContext context, Handovers handovers, MoveRecords records) {
+record JobPort(JobContext context, Handovers handovers, MoveRecords records, RelayLink relays) {
     private static final Logger LOG = LoggerFactory.getLogger(JobPort.class);
 
     void serve(FrameStream stream) throws IOException {
@@ -44,6 +44,7 @@ record JobPort(JobContext context, Handovers handovers, MoveRecords records) {
             }
             case JobMessage.Signal signal -> link.send(stubs.signal(signal));
             case JobMessage.AwaitEnd await -> stubs.awaitEnd(link, await.jobId());
+            case JobMessage.Connect connect -> relays.serve(link, connect.relayId());
             default -> throw new IOException("a connection cannot begin with this message");
         }
     }

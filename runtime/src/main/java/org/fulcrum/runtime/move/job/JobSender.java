@@ -24,6 +24,7 @@ import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.job.JobFile;
 import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.MemberFiles;
+import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
 import org.fulcrum.runtime.wire.ImageCodec;
 
@@ -46,7 +47,7 @@ final class JobSender {
             MemberFiles files = inventory.filesOf(member.pid());
             CapturedProcess process = member.capture(files);
             members.add(new Captured(
-                    member, process, new JobImage.Member(process.image().pid(), member.settings(), files)));
+                    member, process, new JobImage.Member(inventory.pidInJob(member.pid()), member.settings(), files)));
         }
     }
 
@@ -80,14 +81,13 @@ final class JobSender {
                 .orElseThrow();
     }
 
-    void send(StreamSocket pages) throws IOException {
+    void send(StreamSocket pages, List<Relay> relays) throws IOException {
         inventory.files().stream()
                 .filter(file ->
                         file.has(UsedFile.Use.WRITTEN) && found.files().get(file.index()) instanceof JobFile.Shared)
                 .forEach(this::flush);
         JobScope scope = inventory.scope();
-        String directory =
-                inventory.files().get(first().member().files().directory()).path();
+
         JobImage image = new JobImage(
                 first().member().pid(),
                 inventory.family(),
@@ -96,22 +96,33 @@ final class JobSender {
                 inventory.openFiles(),
                 scope.scratchDirectories(),
                 found.scratch(),
-                directory + "/" + scope.outputName());
+                found.containers().stream()
+                        .map(container -> container.describe(inventory.files(), found.files()))
+                        .toList(),
+                relays,
+                scope.outputName());
         link.send(new JobMessage.Build(image, Clocks.of(scope.firstPid()), Clocks.rawLeadNanos(), HomeProcess.vdso()));
-        for (ScratchEntry entry : found.scratch()) {
-            if (entry.hasContent()) {
-                link.sendFile(agent, entry.path());
-            }
-        }
+        sendContents(agent, found.scratch());
         for (UsedFile file : inventory.files()) {
             if (found.files().get(file.index()).isCopied()) {
                 link.sendAndClose(agent.reopen(file.fd(), O_RDONLY, file.path()));
             }
         }
+        for (ContainerFiles container : found.containers()) {
+            sendContents(container.agent(), container.entries());
+        }
         JobMessage unusedCreated = link.receive(JobMessage.Done.class);
         for (Captured member : members) {
             link.send(new JobMessage.MemberImage(ImageCodec.capturedProcess(member.process())));
             member.frozen().send(pages, member.process().pageRuns());
+        }
+    }
+
+    private void sendContents(UserAgent reader, List<ScratchEntry> entries) throws IOException {
+        for (ScratchEntry entry : entries) {
+            if (entry.hasContent()) {
+                link.sendFile(reader, entry.path());
+            }
         }
     }
 

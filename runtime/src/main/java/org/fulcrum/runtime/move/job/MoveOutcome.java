@@ -24,12 +24,22 @@ record MoveOutcome(JobContext context, MoveRecords records, MoveRecord record, F
 
     void carryOut() throws IOException {
         switch (record.state()) {
-            case KEPT -> copy.resume();
+            case KEPT -> {
+                dropNewPumps();
+                copy.resume();
+            }
             case RUNNING -> run();
             case LEFT -> leave();
-            case DISCARDED -> dropKeeper(Optional.of(record));
+            case DISCARDED -> {
+                dropNewPumps();
+                dropKeeper(Optional.of(record));
+            }
             default -> throw new IllegalStateException("the move has not ended");
         }
+    }
+
+    private void dropNewPumps() {
+        context.pumps().drop(pump -> pump.moveId().equals(record.moveId()));
     }
 
     private void run() throws IOException {
@@ -49,6 +59,10 @@ record MoveOutcome(JobContext context, MoveRecords records, MoveRecord record, F
     private void leave() throws IOException {
         context.reached(JobFaultPoint.JOB_LEFT);
         context.home().left(record.job(), record.peer());
+        context.pumps()
+                .drop(pump -> pump.isAtJob()
+                        && pump.jobId().equals(record.job().id())
+                        && pump.process().isAlive());
         List<ProcessId> processes = copy.processes();
         processes.forEach(process -> context.managed(process.pid()).ifPresent(context.processes()::removeEnded));
         if (record.hasStub()) {
@@ -91,7 +105,8 @@ record MoveOutcome(JobContext context, MoveRecords records, MoveRecord record, F
 
     /** Removes the scratch directories that a move has created on this node. */
     static void removeScratch(JobContext context, MoveRecord arrival) {
-        Collection<String> places = arrival.scratchPlaces().values();
+        Collection<String> places =
+                arrival.scratchPlaces(context.home().scratchDirectories()).values();
         if (!places.isEmpty()) {
             try (UserAgent agent = context.agentOf(arrival.user(), 0)) {
                 places.forEach(place -> agent.removeTree(FileCalls.parent(place)));

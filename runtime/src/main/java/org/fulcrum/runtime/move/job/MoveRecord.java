@@ -14,7 +14,7 @@ import org.fulcrum.runtime.platform.job.JobUser;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /**
- * What one node stores about one move of a job.
+ * The state of one move of a job, as one node stores it.
  *
  * @param peer the other node
  * @param job the job as this node sees it
@@ -58,10 +58,9 @@ public record MoveRecord(
     }
 
     /** Returns the directories that this node has created for the job, by the paths that the job sees. */
-    Map<String, String> scratchPlaces() {
+    Map<String, String> scratchPlaces(List<String> scratchDirectories) {
         Map<String, String> places = new TreeMap<>();
-        JobContext.SCRATCH_DIRECTORIES.forEach(
-                directory -> places.put(directory, NewFamily.privateDirectory(directory, moveId)));
+        scratchDirectories.forEach(directory -> places.put(directory, NewFamily.privateDirectory(directory, moveId)));
         places.values().removeIf(place -> state.isOfOldHome() || !Files.exists(Path.of(place)));
         return places;
     }

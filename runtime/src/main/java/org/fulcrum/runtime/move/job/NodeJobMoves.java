@@ -22,13 +22,14 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.job.ProcessId;
-import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.move.rules.Admission;
 import org.fulcrum.runtime.move.rules.EngineSettings;
 import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.move.rules.PauseEstimate;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.wire.Frames;
@@ -42,11 +43,12 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     private final Function<JobHome, JobContext> contextOf;
     private final MoveRecords records;
+    private final Pumps pumps;
     private final Map<ProcessId, String> jobsByStub = new ConcurrentHashMap<>();
     private final Set<String> ordered = ConcurrentHashMap.newKeySet();
     private volatile Optional<Started> started = Optional.empty();
 
-    private record Started(JobContext context, Handovers handovers, ShutdownSignals shutdown) {}
+    private record Started(JobContext context, Handovers handovers, ShutdownSignals shutdown, RelayLink relays) {}
 
     /** Reads the records of earlier moves. {@code bringHome} starts the homecoming of a process. */
     public NodeJobMoves(
@@ -54,27 +56,33 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
             MoveContext moves,
             Admission admission,
             ManagedProcesses processes,
+            PauseEstimate pauses,
             IntFunction<CompletableFuture<MoveResult>> bringHome)
             throws IOException {
         Path directory = settings.programDirectory();
         Agent.Programs programs = new Agent.Programs(
                 NativePrograms.unpack("fulcrum-job", directory), NativePrograms.unpack("fulcrum-keeper", directory));
-        contextOf = home -> new JobContext(settings, moves, admission, processes, bringHome, programs, home);
+        pumps = new Pumps(settings.runDirectory());
+        contextOf =
+                home -> new JobContext(settings, moves, admission, processes, bringHome, programs, pumps, pauses, home);
         records = new MoveRecords(settings.stateDirectory());
     }
 
     @Override
     public void start(JobHome home) {
         JobContext context = contextOf.apply(home);
-        started = Optional.of(new Started(
-                context, new Handovers(context, records, this::connectStub), new ShutdownSignals(home::isDrained)));
+        Handovers handovers = new Handovers(context, records, this::connectCaller);
+        RelayLink relays = new RelayLink(context, handovers);
+        started = Optional.of(new Started(context, handovers, new ShutdownSignals(home::isDrained), relays));
         try {
             handovers().takeOver();
             records.removeOld();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot continue the moves of jobs: " + e.getMessage(), e);
         }
-        context.moves().server().serve(Frames.PURPOSE_JOB_MOVE, new JobPort(context, handovers(), records)::serve);
+        context.moves()
+                .server()
+                .serve(Frames.PURPOSE_JOB_MOVE, new JobPort(context, handovers, records, relays)::serve);
     }
 
     private JobContext context() {
@@ -89,7 +97,8 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         return started.stream().flatMap(parts -> parts.handovers().all().stream());
     }
 
-    private void connectStub(MoveRecord record) {
+    private void connectCaller(MoveRecord record) {
+        started.orElseThrow().relays().connect(record);
         ProcessId stub = record.firstProcess();
         if (record.hasStub() && stub.isAlive()) {
             jobsByStub.put(stub, record.job().id());
@@ -116,7 +125,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     }
 
     private static boolean hasEnded(Job job) {
-        return !ProcFs.isAlive(job.firstPid(), job.firstStartTicks());
+        return !ExitWatch.runs(job.firstPid(), job.firstStartTicks());
     }
 
     private static Reason moving(Job job) {
@@ -199,17 +208,31 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     @Override
     public List<String> scratchDirectories(Job job) {
-        return records.arrivalOf(job)
-                .map(arrival -> List.copyOf(arrival.scratchPlaces().values()))
+        return started.flatMap(_ -> records.arrivalOf(job))
+                .map(arrival ->
+                        List.copyOf(arrival.scratchPlaces(context().home().scratchDirectories())
+                                .values()))
                 .orElse(List.of());
     }
 
     @Override
+    public Set<String> relayedJobs(boolean frees) {
+        return pumps.relayedJobs(frees);
+    }
+
+    @Override
+    public boolean isOfShutdown(int signal, int senderPid, boolean isFromOwner) {
+        return started.orElseThrow().shutdown().mayHaveSent(signal, senderPid, isFromOwner);
+    }
+
+    @Override
     public boolean owns(int pid) {
-        return (open().findAny().isPresent() || !jobsByStub.isEmpty())
-                && ProcessId.lineOf(pid)
-                        .anyMatch(process -> open().anyMatch(handover -> handover.claims(process))
-                                || jobsByStub.containsKey(process));
+        return pumps.find(pump -> pump.process().pid() == pid).stream()
+                        .anyMatch(pump -> pump.process().exists())
+                || (open().findAny().isPresent() || !jobsByStub.isEmpty())
+                        && ProcessId.lineOf(pid)
+                                .anyMatch(process -> open().anyMatch(handover -> handover.claims(process))
+                                        || jobsByStub.containsKey(process));
     }
 
     @Override

@@ -37,7 +37,7 @@ final class ScratchReturn {
         departure.copy().scratch().forEach(entry -> sent.put(entry.path(), entry));
     }
 
-    void copy(JobMessage.Ended end) throws IOException {
+    void copy(JobMessage.Ended end, List<String> scratchDirectories) throws IOException {
         Set<String> remaining =
                 end.scratch().stream().map(entry -> entry.type() + entry.path()).collect(Collectors.toSet());
         for (ScratchEntry old : sent.reversed().values()) {
@@ -52,8 +52,7 @@ final class ScratchReturn {
                 .toList();
         for (ScratchEntry entry : changed) {
             if (entry.path().contains("/../")
-                    || JobContext.SCRATCH_DIRECTORIES.stream()
-                            .noneMatch(directory -> FileCalls.isIn(entry.path(), directory))) {
+                    || scratchDirectories.stream().noneMatch(directory -> FileCalls.isIn(entry.path(), directory))) {
                 throw new IllegalArgumentException(entry.path() + " is no scratch file");
             }
             if (!isHere(entry)) {

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.move.job;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGHUP;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
 
 import java.io.BufferedReader;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.fulcrum.runtime.linux.job.Stub;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 
 /** Recognizes the signals with which a shutdown ends a stub. They must not end its job on another node. Thread-safe. */
@@ -31,18 +31,13 @@ final class ShutdownSignals {
         runtimeStops = true;
     }
 
-    /** Returns whether a shutdown may have killed a stub. */
-    boolean mayHaveKilled() {
-        return isDrained.getAsBoolean() || isUnderWay();
-    }
-
     /** Returns whether a shutdown may have sent a signal. On a drained node, a SIGTERM of the owner waits for 2 s. */
-    boolean mayHaveSent(Stub.Report report, int ownerUid) {
-        if (report.signal() != SIGTERM && report.signal() != SIGHUP) {
+    boolean mayHaveSent(int signal, int senderPid, boolean isFromOwner) {
+        if (signal != SIGTERM && signal != SIGHUP && signal != SIGKILL) {
             return false;
         }
         if (isDrained.getAsBoolean()) {
-            if (report.signal() == SIGHUP || report.senderPid() <= 1 || report.senderUid() != ownerUid) {
+            if (signal != SIGTERM || senderPid <= 1 || !isFromOwner) {
                 return true;
             }
             LockSupport.parkNanos(DELAY_NANOS);

@@ -54,7 +54,7 @@ final class StubLink {
     }
 
     private boolean relayLoss() throws IOException {
-        return shutdown.mayHaveKilled() || deliver(new JobMessage.Signal(jobId, SIGKILL, true));
+        return shutdown.mayHaveSent(SIGKILL, 0, false) || deliver(new JobMessage.Signal(jobId, SIGKILL, true));
     }
 
     /** Returns whether the job has ended. */
@@ -82,7 +82,10 @@ final class StubLink {
         Optional<Stub.Report> next = stub.nextReport();
         if (next.isPresent()) {
             Stub.Report report = next.get();
-            if (!shutdown.mayHaveSent(report, departure.job().uid())
+            if (!shutdown.mayHaveSent(
+                            report.signal(),
+                            report.senderPid(),
+                            report.senderUid() == departure.job().uid())
                     && !deliver(new JobMessage.Signal(jobId, report.signal(), report.toGroup()))) {
                 return false;
             }
@@ -109,8 +112,11 @@ final class StubLink {
     }
 
     private void finish(Stub stub, JobLink link, JobMessage.Ended end) throws IOException {
+        if (end.waitStatus() == StubRequests.LOST) {
+            context.pumps().drop(pump -> pump.moveId().equals(departure.moveId()));
+        }
         try (UserAgent agent = context.agentOf(departure.user(), 0)) {
-            new ScratchReturn(link, agent, departure).copy(end);
+            new ScratchReturn(link, agent, departure).copy(end, context.home().scratchDirectories());
         } catch (RuntimeException | JobLink.PeerFailed e) {
             LOG.warn(LogEvent.FILE_ERROR, "the scratch files of job {} stay on {}: {}", jobId, home, e.getMessage());
             stub.end(end.waitStatus() == 0 ? FILES_NOT_COPIED : end.waitStatus());

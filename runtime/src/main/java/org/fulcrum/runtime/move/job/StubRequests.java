@@ -20,7 +20,7 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 /** Answers the first home of a job that has moved to this node. Thread-safe. */
 record StubRequests(JobContext context, Handovers handovers, MoveRecords records) {
     /** Status of a job that has died with its keeper or its machine: exit status 69, as for {@code --home best}. */
-    private static final int LOST = 69 << Byte.SIZE;
+    static final int LOST = 69 << Byte.SIZE;
 
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(20);
     private static final int KEEPER_TIMEOUT_MILLIS = 1_000;
@@ -71,6 +71,7 @@ record StubRequests(JobContext context, Handovers handovers, MoveRecords records
             MoveRecord arrival = last.orElseThrow();
             // The copy of a job that has just left ends too.
             if (!arrival.firstProcess().exists() && records.lastOf(jobId).equals(last)) {
+                context.pumps().flush(jobId, () -> FileCalls.events(socket) == 0);
                 reportEnd(link, arrival);
                 return;
             }
@@ -83,7 +84,7 @@ record StubRequests(JobContext context, Handovers handovers, MoveRecords records
     }
 
     private void reportEnd(JobLink link, MoveRecord arrival) throws IOException {
-        Map<String, String> places = arrival.scratchPlaces();
+        Map<String, String> places = arrival.scratchPlaces(context.home().scratchDirectories());
         try (UserAgent agent = context.agentOf(arrival.user(), 0)) {
             ScratchListing listing = new ScratchListing(agent, List.of(), 0);
             places.forEach(listing::add);

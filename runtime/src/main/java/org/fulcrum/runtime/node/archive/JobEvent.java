@@ -10,5 +10,6 @@ public record JobEvent(
         ClusterEvent.Result result,
         String to,
         String askedBy,
+        boolean automatic,
         String reason,
         String detail) {}

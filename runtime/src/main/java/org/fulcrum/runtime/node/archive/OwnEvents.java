@@ -93,7 +93,7 @@ final class OwnEvents {
                 : null;
         sink.accept(event(nowMillis, change.kind(), self, change.result(), "job " + job.id() + " " + change.detail())
                 .about(first, change.to())
-                .orderedBy(change.askedBy(), false, change.reason()));
+                .orderedBy(change.askedBy(), change.automatic(), change.reason()));
     }
 
     /** The engine stores no cause if the home node stops, so the stored cause may be that of an earlier homecoming. */

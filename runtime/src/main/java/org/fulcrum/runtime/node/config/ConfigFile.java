@@ -53,6 +53,7 @@ public final class ConfigFile {
             "seeds",
             "run.home",
             "run.accept",
+            "run.scratch",
             "run.directory",
             "state.directory",
             "role",
@@ -244,7 +245,32 @@ public final class ConfigFile {
     private JobRules jobRules() throws ConfigException {
         String home = matching("run.home", "here", "here|best", "here or best");
         String accept = matching("run.accept", "users", "none|users|all", "none, users or all");
-        return new JobRules(home.equals("best"), JobRules.Acceptance.valueOf(accept.toUpperCase(Locale.ROOT)));
+        return new JobRules(
+                home.equals("best"),
+                JobRules.Acceptance.valueOf(accept.toUpperCase(Locale.ROOT)),
+                scratchDirectories());
+    }
+
+    private List<String> scratchDirectories() throws ConfigException {
+        String text = value("run.scratch", "");
+        List<String> all = Stream.concat(
+                        JobRules.DEFAULT.scratchDirectories().stream(),
+                        Stream.of(text.split(","))
+                                .map(String::strip)
+                                .filter(word -> !word.isEmpty())
+                                .map(word -> word.replaceFirst("/$", "")))
+                .distinct()
+                .toList();
+        if (all.stream()
+                .anyMatch(path -> !path.matches("(/\\w[\\w.-]*)+")
+                        || all.stream().anyMatch(other -> path.startsWith(other + "/")))) {
+            throw new ConfigException(
+                    file,
+                    "run.scratch",
+                    text,
+                    "absolute paths separated by commas, none inside another scratch directory");
+        }
+        return all;
     }
 
     private List<String> partners(String localSite) throws ConfigException {

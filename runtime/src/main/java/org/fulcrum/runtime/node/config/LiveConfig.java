@@ -24,6 +24,7 @@ public final class LiveConfig {
             "people.viewer",
             "run.home",
             "run.accept",
+            "run.scratch",
             "stop.guests",
             "stop.own",
             "automation",

@@ -89,7 +89,8 @@ final class JobDrain {
                 return;
             }
             flights.put(job.id(), new Flight(clockMillis.getAsLong(), bytes));
-            threads.execute(() -> move(new JobMover.Order(job, JobMover.BEST, options(order), askedBy, true)));
+            threads.execute(() -> move(new JobMover.Order(
+                    job, JobMover.BEST, options(order), askedBy, JobMover.Origin.DRAIN, "its node is drained")));
         }
     }
 

@@ -6,11 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
@@ -35,12 +33,11 @@ final class JobDrainLoop implements AutoCloseable {
     private volatile List<String> needs = UNCHECKED;
     private volatile boolean closed;
 
-    JobDrainLoop(
-            String self, NodeDrain nodeDrain, JobMover mover, Engine engine, Supplier<List<ProcessKey>> calledJobs) {
+    JobDrainLoop(String self, NodeDrain nodeDrain, JobMover mover, Engine engine, CallerTies callers) {
         this.self = self;
         this.nodeDrain = nodeDrain;
         drain = new JobDrain(mover, this::startMove, () -> System.nanoTime() / 1_000_000);
-        check = new SwitchOffCheck(mover.registry(), mover.moves(), drain, engine, calledJobs);
+        check = new SwitchOffCheck(mover.registry(), mover.moves(), drain, engine, callers);
     }
 
     void start() {
@@ -85,6 +82,7 @@ final class JobDrainLoop implements AutoCloseable {
     private synchronized void step() {
         nodeDrain.jobOrder().ifPresent(order -> {
             drain.startMoves(order, nodeDrain.availability().orderedBy());
+            check.callers().release(order.nohup());
             needs = check.needs().stream()
                     .map(line -> PlainText.shortened(line, MAX_LINE_CHARS))
                     .toList();

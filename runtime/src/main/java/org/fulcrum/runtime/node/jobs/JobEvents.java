@@ -57,7 +57,8 @@ public final class JobEvents {
         failedAtNanos.values().removeIf(at -> now - at > REPEAT_NANOS);
         if (result == ClusterEvent.Result.DONE) {
             LOG.info(LogEvent.JOB_MOVED, "job {} {}", order.job().id(), end.text());
-        } else if (order.isDrain() && failedAtNanos.putIfAbsent(order.job().id() + " " + end.outcome(), now) != null) {
+        } else if (order.origin() != JobMover.Origin.PERSON
+                && failedAtNanos.putIfAbsent(order.job().id() + " " + end.outcome(), now) != null) {
             return;
         } else {
             LOG.warn(
@@ -73,7 +74,8 @@ public final class JobEvents {
                 result,
                 end.target(),
                 order.askedBy(),
-                order.isDrain() ? "its node is drained" : "",
+                order.origin() == JobMover.Origin.BALANCE,
+                order.reason(),
                 end.text()));
     }
 
@@ -86,6 +88,7 @@ public final class JobEvents {
                 ClusterEvent.Result.LOST,
                 "",
                 "",
+                false,
                 "",
                 "died with its machine or its keeper"));
     }
@@ -94,7 +97,7 @@ public final class JobEvents {
         String text = "was in doubt; the frozen copy is " + (resumes ? "resumed" : "discarded");
         LOG.warn(LogEvent.JOB_RESOLVED, "job {} {} by {}", move.job().id(), text, caller);
         archive.accept(new JobEvent(
-                move.job(), ClusterEvent.Kind.MOVE, ClusterEvent.Result.DONE, "", caller.toString(), "", text));
+                move.job(), ClusterEvent.Kind.MOVE, ClusterEvent.Result.DONE, "", caller.toString(), false, "", text));
     }
 
     /** Returns the number of orders with this outcome since the start of the runtime. */

@@ -98,7 +98,7 @@ final class JobMembers {
         firstPids.stream()
                 .flatMap(pid -> ProcFs.parent(pid).stream())
                 .distinct()
-                .forEach(parent -> reapers.addAll(withAncestors(parent)));
+                .forEach(parent -> reapers.addAll(ProcFs.withAncestors(parent)));
         long oldestTicks = jobs.stream().mapToLong(Job::firstStartTicks).min().orElse(0);
         // The kernel may skip a child in its list while a sibling ends. So each list is read twice.
         return Stream.concat(reapers.stream(), reapers.stream())
@@ -117,7 +117,7 @@ final class JobMembers {
         if (jobs.isEmpty()) {
             return Optional.empty();
         }
-        List<Integer> line = withAncestors(pid);
+        List<Integer> line = ProcFs.withAncestors(pid);
         Set<String> marks = line.stream().map(JobMembers::markOf).collect(Collectors.toSet());
         for (Job job : jobs) {
             boolean isBelow = line.contains(job.firstPid()) || line.contains(job.keeperPid());
@@ -143,11 +143,6 @@ final class JobMembers {
 
     private static boolean hasFirstProcess(Job job) {
         return ProcFs.startTime(job.firstPid()).equals(Optional.of(job.firstStartTicks()));
-    }
-
-    private static List<Integer> withAncestors(int pid) {
-        return Stream.iterate(pid, next -> next > 0, next -> ProcFs.parent(next).orElse(0))
-                .toList();
     }
 
     static Set<Integer> withDescendants(List<Integer> roots) {

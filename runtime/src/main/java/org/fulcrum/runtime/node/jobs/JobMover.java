@@ -32,7 +32,14 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
             Set.of("job-refused", "job-target", "job-local-file", "unreachable");
 
     /** An order to move a job. {@code to} is a node or {@link #BEST}. */
-    record Order(Job job, String to, JobMoves.Options options, String askedBy, boolean isDrain) {}
+    record Order(Job job, String to, JobMoves.Options options, String askedBy, Origin origin, String reason) {}
+
+    /** The sources of orders. A drain and the balance repeat an order that has failed. */
+    enum Origin {
+        PERSON,
+        DRAIN,
+        BALANCE
+    }
 
     /** The end of an order. {@code outcome} is one of {@link JobEvents#OUTCOMES}. */
     record EndedOrder(Order order, String target, String outcome, String text) {}

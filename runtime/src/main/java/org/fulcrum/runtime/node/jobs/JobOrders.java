@@ -42,7 +42,8 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
 
     MoveResult migrate(JobRequest request, Caller caller) throws OperatorException {
         Job job = controlledJob(request, caller);
-        return mover.move(new JobMover.Order(job, target(request), options(request), caller.toString(), false));
+        return mover.move(new JobMover.Order(
+                job, target(request), options(request), caller.toString(), JobMover.Origin.PERSON, ""));
     }
 
     /**

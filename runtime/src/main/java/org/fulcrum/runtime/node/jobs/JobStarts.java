@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /** Gives jobs to the processes that become managed. Thread-safe. */
 public final class JobStarts {
+    /** Variable in the environment of a job that was started with {@code --home best}. It moves with the job. */
+    public static final String BEST_HOME = "FULCRUM_BEST_HOME";
+
     private static final Logger LOG = LoggerFactory.getLogger(JobStarts.class);
     private static final int MAX_NAME_CHARS = 64;
     private static final int MAX_COMMAND_CHARS = 256;
@@ -55,6 +58,10 @@ public final class JobStarts {
             LOG.debug("process {} runs without a job: {}", pid, failed.getMessage());
             return Optional.empty();
         }
+    }
+
+    static boolean hasBestHome(Job job) {
+        return ProcFs.environment(job.firstPid()).containsKey(BEST_HOME);
     }
 
     /** Returns the program and its arguments in the command line of a {@code fulcrum-run}. */

@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.node.jobs;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.linux.sys.DurableFiles;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.job.Job;
 import org.slf4j.Logger;
@@ -120,7 +120,7 @@ final class JobTable {
             }
         }
         try {
-            force(file);
+            DurableFiles.force(file);
         } catch (IOException failed) {
             markIncomplete(failed);
         }
@@ -129,26 +129,18 @@ final class JobTable {
     private synchronized void rewrite() {
         Path draft = file.resolveSibling("job-list.new");
         try {
-            Path directory = Files.createDirectories(file.resolveSibling(""));
+            Files.createDirectories(file.resolveSibling(""));
             Files.deleteIfExists(draft);
             Files.createFile(draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             Files.write(
                     draft,
                     Stream.concat(Stream.of(FORMAT), all().stream().map(JobJson.GSON::toJson))
                             .toList());
-            force(draft);
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-            force(directory);
+            DurableFiles.replace(draft, file);
             appendedLines = 0;
             incomplete = false;
         } catch (IOException failed) {
             markIncomplete(failed);
-        }
-    }
-
-    private static void force(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
-            channel.force(true);
         }
     }
 

@@ -24,6 +24,7 @@ import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.fulcrum.runtime.scheduling.JobSteering;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
@@ -66,7 +67,8 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
         listing = new JobListing(self, registry, parts.moves, parts.engine::homeProcesses);
         JobMover mover = new JobMover(registry, parts.moves, new JobTargets(this::candidates), events::moveEnded);
         orders = new JobOrders(self, registry, parts.moves, mover, events, site);
-        drain = new JobDrainLoop(self, parts.nodeDrain, mover, parts.engine, parts.connections::calledJobs);
+        drain = new JobDrainLoop(
+                self, parts.nodeDrain, mover, parts.engine, new CallerTies(parts.moves, parts.connections));
     }
 
     /** Continues the work of the previous runtime. The moves come first, because a missing job may have left. */
@@ -78,6 +80,14 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
 
     public JobStarts starts() {
         return new JobStarts(registry, this::userName);
+    }
+
+    public JobSteering.Jobs forBalance() {
+        return new AutomaticJobs(self, orders.mover());
+    }
+
+    public JobMoves moves() {
+        return parts.moves;
     }
 
     public JobEvents events() {
@@ -207,6 +217,11 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                     + "; give the user the same number and name on all nodes");
         }
         return parts.rules.get().refusal(job.uid()).map(cause -> self + " " + cause);
+    }
+
+    @Override
+    public List<String> scratchDirectories() {
+        return parts.rules.get().scratchDirectories();
     }
 
     @Override

@@ -7,10 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -18,13 +16,8 @@ import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 
-/**
- * Finds everything that would notice if this machine was switched off. Thread-safe.
- *
- * @param calledJobs returns the jobs that callers on this node have started with {@code --home best}
- */
-record SwitchOffCheck(
-        JobRegistry registry, JobMoves moves, JobDrain drain, Engine engine, Supplier<List<ProcessKey>> calledJobs) {
+/** Finds everything that would notice if this machine was switched off. Thread-safe. */
+record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engine engine, CallerTies callers) {
     /** Lower user ids belong to services (login.defs(5)). */
     private static final int FIRST_USER_ID = 1000;
 
@@ -54,12 +47,7 @@ record SwitchOffCheck(
 
     /** Returns the needs that no move of a drain ends. */
     List<String> lastingNeeds() {
-        List<String> needs = new ArrayList<>();
-
-        calledJobs
-                .get()
-                .forEach(key -> needs.add("job of process " + key
-                        + ": was called from this node with --home best, and ends with its caller"));
+        List<String> needs = new ArrayList<>(callers.needs());
         List<ProcessStatus> managed = engine.homeProcesses();
         Set<Integer> members = allMembers();
         for (ProcessStatus process : managed) {
@@ -98,6 +86,7 @@ record SwitchOffCheck(
                 .filter(job -> job.keeperPid() != 0)
                 .forEach(job -> known.addAll(JobMembers.withDescendants(List.of(job.keeperPid()))));
         engine.homeProcesses().forEach(process -> known.add(process.key().pid()));
+        known.addAll(callers.connections().processes());
         engine.guests().forEach(guest -> known.add(guest.localPid()));
         List<String> lines = new ArrayList<>();
         for (int pid : pids) {

@@ -3,7 +3,9 @@ package org.fulcrum.runtime.node.requests;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -39,6 +41,8 @@ record JobVerbs(
     JsonObject answer(String verb) throws OperatorException {
         return switch (verb) {
             case "jobs" -> list();
+            case "job-state" -> state();
+            case "job-signal-check" -> checkSignal();
             case "job-explain" -> explain();
             case "job-migrate" -> migrate();
             case "job-kill" -> kill();
@@ -64,6 +68,26 @@ record JobVerbs(
         answer.add("silent", JobJson.GSON.toJsonTree(survey.silent()));
         answer.addProperty("self", member.self());
         return answer;
+    }
+
+    /** The answer is short, for {@code fulcrum-run}. It has a status only after the end; -1 means unknown. */
+    private JsonObject state() throws OperatorException {
+        String id = id();
+        JsonObject answer = LocalReplies.ok("id", new JsonPrimitive(id));
+        visibleJobs(find(id)).stream()
+                .filter(job -> job.ended() != null)
+                .forEach(job -> answer.addProperty("status", Objects.requireNonNullElse(job.status(), -1)));
+        return answer;
+    }
+
+    private JsonObject checkSignal() throws OperatorException {
+        boolean isOfShutdown = member.nodeParts().isPresent()
+                && member.nodeParts()
+                        .get()
+                        .jobs()
+                        .moves()
+                        .isOfShutdown(fields.number("signal"), numberOrZero("pid"), isSet("own"));
+        return LocalReplies.ok("shutdown", new JsonPrimitive(isOfShutdown));
     }
 
     private List<JobRow> visibleJobs(JobSurvey survey) {

@@ -24,6 +24,7 @@ import org.fulcrum.runtime.move.process.ManagedMarker;
 import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.access.Operation;
 import org.fulcrum.runtime.node.config.LiveConfig;
+import org.fulcrum.runtime.node.jobs.JobStarts;
 import org.fulcrum.runtime.node.membership.CpuBaseline;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.socket.VerbHandler;
@@ -137,6 +138,9 @@ public final class LocalVerbs implements VerbHandler {
                         .starts()
                         .launched(pid, fields.optionalText("name").orElse("")))
                 .ifPresent(environment::add);
+        if (here.isBest()) {
+            environment.add(JobStarts.BEST_HOME + "=1");
+        }
         answer.add("environment", environment);
         boolean best = fields.optionalText("best").filter("true"::equals).isPresent();
         if (!here.isBest()) {

@@ -19,6 +19,9 @@ public sealed interface JobFile {
     /** A copy in memory, with the seals of memfd_create(2). */
     record Memory(String name, int seals) implements JobFile {}
 
+    /** A file that only a container sees. {@link Container#files} has its path. */
+    record InContainer() implements JobFile {}
+
     /** Returns whether the content of the file follows the image. */
     default boolean isCopied() {
         return this instanceof Copy || this instanceof Memory;

@@ -10,7 +10,7 @@ import java.util.List;
  * @param members the living processes, in the order in which their images follow
  * @param scratchDirectories directories of which the job gets private versions
  * @param scratch the entries of these directories, parents first
- * @param outputPath file for the output of {@link OpenFile.Freed} streams
+ * @param outputName file in the working directory for the output of {@link OpenFile.Freed} streams
  */
 public record JobImage(
         int firstPid,
@@ -20,7 +20,22 @@ public record JobImage(
         List<OpenFile> openFiles,
         List<String> scratchDirectories,
         List<ScratchEntry> scratch,
-        String outputPath) {
+        List<Container> containers,
+        List<Relay> relays,
+        String outputName) {
     /** A living process. */
     public record Member(int pid, MemberSettings settings, MemberFiles files) {}
+
+    /** Returns the first process. */
+    public Member first() {
+        return member(firstPid);
+    }
+
+    /** Returns a living process. */
+    public Member member(int pid) {
+        return members.stream()
+                .filter(member -> member.pid() == pid)
+                .findFirst()
+                .orElseThrow();
+    }
 }

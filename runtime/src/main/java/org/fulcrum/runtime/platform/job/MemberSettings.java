@@ -23,5 +23,5 @@ public record MemberSettings(
      *
      * @param capabilities the sets of capget(2)
      */
-    public record OfThread(int tid, String name, int parentDeathSignal, byte[] capabilities) {}
+    public record OfThread(int tid, String name, int parentDeathSignal, byte[] capabilities, boolean noNewPrivileges) {}
 }

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.platform.job;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+
 import java.util.List;
 
 /**
@@ -8,6 +12,11 @@ import java.util.List;
  * @param flags access mode and status flags
  */
 public record OpenFile(int flags, Content content) {
+    /** Returns whether a descriptor with this number is an input, if this file is a stream of the job's caller. */
+    public boolean isInput(int number) {
+        return (flags & O_ACCMODE) == O_RDONLY || (flags & O_ACCMODE) == O_RDWR && number == 0;
+    }
+
     /** The object that is open. */
     public sealed interface Content {}
 
@@ -63,4 +72,7 @@ public record OpenFile(int flags, Content content) {
 
     /** A stream of the old home that {@code --nohup} replaces: input by /dev/null, output by a file. */
     public record Freed() implements Content {}
+
+    /** A stream that the job gets as pipes. The texts are ids of {@link Relay}s; empty for an unused direction. */
+    public record Relayed(String input, String output) implements Content {}
 }

@@ -94,7 +94,7 @@ class ConfigFileTest {
                         Optional.empty(),
                         new NodeConfig.StopRules(false, true),
                         Optional.of(Path.of("/var/x")),
-                        new JobRules(true, JobRules.Acceptance.NONE),
+                        new JobRules(true, JobRules.Acceptance.NONE, JobRules.DEFAULT.scratchDirectories()),
                         new SecuritySettings(
                                 Optional.of(new KeySource.KeyFile(Path.of("/etc/k"))),
                                 Path.of("/etc/s"),

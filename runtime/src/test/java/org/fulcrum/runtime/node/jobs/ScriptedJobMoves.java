@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -79,5 +80,15 @@ public final class ScriptedJobMoves implements JobMoves {
     @Override
     public Optional<String> jobOfStub(int pid) {
         return Optional.ofNullable(stubs.get(pid));
+    }
+
+    @Override
+    public Set<String> relayedJobs(boolean frees) {
+        return Set.of();
+    }
+
+    @Override
+    public boolean isOfShutdown(int signal, int senderPid, boolean isFromOwner) {
+        return false;
     }
 }

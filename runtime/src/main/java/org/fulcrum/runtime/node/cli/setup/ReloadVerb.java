@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
         description = "Lets the local node read its configuration again. Requires the role administrator.",
         footer = {
             "",
-            "These keys apply at once: people.*, run.home, run.accept, stop.*, automation, aggressiveness,",
+            "These keys apply at once: people.*, run.*, stop.*, automation, aggressiveness,",
             "site.partners and site.public. The others apply after a restart.",
             "",
             "Example:",

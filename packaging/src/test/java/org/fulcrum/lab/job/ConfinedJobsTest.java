@@ -1,0 +1,97 @@
+package org.fulcrum.lab.job;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.SharedLab;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A job keeps its confinement, or does not move. */
+@SecondTier
+@ExtendWith(SharedLab.class)
+@ToleratesLoad
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("lab")
+@Tag("runtime.move")
+@Tag("runtime.linux")
+@Tag("native-btl.keeper")
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ConfinedJobsTest {
+    private static final String BWRAP = "bwrap --ro-bind / / --bind $PWD $PWD --dev /dev --tmpfs /tmp ";
+    private static final String VIEW = """
+        view() { id -u; echo $$ $PPID; pwd -P; ls -A /tmp/ /dev/ /dev/shm; grep -E '^(Cap|NoNew)' /proc/$$/status; touch ../../x /x /tmp/ro/x; cat /tmp/a; }
+        echo kept >/tmp/a; exec 7</tmp/a; (sleep 0.1 & exec sleep 300) &
+        /usr/bin/python3 -c "import multiprocessing as m, os, time
+        pool = m.Pool(2); open('pool', 'w').close()
+        while not os.path.exists('go'): time.sleep(0.05)
+        print(pool.map(abs, [-1, -2])); pool.terminate()" &
+        until [ -e pool ]; do sleep 0.05; done; view >before 2>&1
+        """ + ScriptJob.PAUSE + "view >after 2>&1; wait $!; kill %1; cat <&7; hostname";
+
+    private final Lab lab;
+
+    ConfinedJobsTest(Lab lab) {
+        this.lab = lab;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--unshare-pid --proc /proc",
+                "--uid 0 --bind $PWD /tmp/work --chdir /tmp/work --tmpfs /tmp/ro --remount-ro /tmp/ro --new-session"
+            })
+    void containerSeesTheSameAfterTwoMoves(String options) throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab, "cat >inner.sh <<'END'\n" + VIEW + "\nEND\n" + BWRAP + options + " bash inner.sh; exit $?")) {
+            job.moveTo("n2");
+            job.moveTo("n3");
+            assertEquals(0, job.finish().status(), () -> job.text("out"));
+            assertEquals("[1, 2]\nkept\nn3", job.text("out"));
+            assertTrue(job.text("before").contains("Read-only file system"));
+            assertEquals(job.text("before"), job.text("after"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--unshare-net, namespaces",
+        "--cap-add ALL, capabilities",
+        "--unshare-user --disable-userns, forbids user namespaces"
+    })
+    void containerThatCannotBeRebuiltStays(String options, String cause) throws IOException {
+        try (ScriptJob job =
+                new ScriptJob(lab, BWRAP + options + " bash -c '" + ScriptJob.PAUSE + "hostname'; exit $?")) {
+            String errors = job.migrate("n2").errors();
+            assertTrue(errors.contains(cause), errors);
+            job.finish().requireSuccess();
+            assertEquals("n1", job.text("out"));
+        }
+    }
+
+    /** If the kernel has no Landlock, the job has only no_new_privs, and moves. */
+    @Test
+    void jobWithLandlockRulesStays() throws IOException {
+        String restrict =
+                "setpriv --no-new-privs perl -e '$a = pack(q(Q), 64); syscall(446, syscall(444, $a, 8, 0), 0) or mkdir q(rules); exec @ARGV' ";
+        try (ScriptJob job = new ScriptJob(
+                lab, restrict + "bash -c '" + ScriptJob.PAUSE + "hostname; grep NoNewPrivs /proc/$$/status'")) {
+            boolean hasRules = Files.exists(job.file("rules"));
+            System.out.println("this kernel has Landlock: " + hasRules);
+            assertEquals(hasRules, job.migrate("n2").errors().contains("Landlock"));
+            job.finish().requireSuccess();
+            assertEquals((hasRules ? "n1" : "n2") + "\nNoNewPrivs:\t1", job.text("out"));
+        }
+    }
+}

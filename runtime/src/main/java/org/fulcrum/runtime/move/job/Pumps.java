@@ -1,0 +1,174 @@
+package org.fulcrum.runtime.move.job;
+
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.job.Pump;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.platform.job.OpenFile;
+import org.fulcrum.runtime.platform.job.Relay;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The pumps of this node. They outlive the runtime (docs/job-streams.md). Thread-safe. */
+final class Pumps {
+    private static final Logger LOG = LoggerFactory.getLogger(Pumps.class);
+    private static final int VERSION = 1;
+    private static final long POLL_NANOS = 5_000_000;
+
+    private final RecordFiles<PumpRecord> files;
+    private final Map<ProcessId, PumpRecord> byProcess = new ConcurrentHashMap<>();
+
+    /** The relays of a job, and the replacements of its pipes by their keys. */
+    record Snapshot(List<Relay> relays, Map<String, OpenFile.Content> contentByPipe) {}
+
+    Pumps(Path runDirectory) throws IOException {
+        files = new RecordFiles<>(runDirectory.resolve("pumps"), ".pump", PumpRecord.class, VERSION);
+        files.readAll().forEach(pump -> byProcess.put(pump.process(), pump));
+    }
+
+    /**
+     * Starts the pump of a move. The pump does nothing until a {@link RelayLink} connects it.
+     *
+     * @param directory at the job's end, its working directory
+     */
+    void start(Agent root, MoveRecord move, Relay relay, int stream, OptionalInt directory) throws IOException {
+        boolean isAtJob = directory.isPresent();
+        try (Agent agent = root.fork(0, 0, SIGCHLD)) {
+            agent.become(move.user());
+            directory.ifPresent(fd -> agent.require("entering the working directory", Nr.FCHDIR, agent.give(fd)));
+            Pump.prepare(agent, stream);
+            PumpRecord pump = new PumpRecord(
+                    move.job().id(),
+                    move.moveId(),
+                    relay.id(),
+                    relay.node(),
+                    relay.isInput(),
+                    isAtJob,
+                    FileStatus.of(stream).key(),
+                    ProcessId.of(agent.localPid()));
+            files.store(nameOf(pump), pump);
+            byProcess.put(pump.process(), pump);
+            agent.pump(
+                    relay.isInput() != isAtJob,
+                    relay.position(),
+                    isAtJob ? 0 : move.job().firstPid(),
+                    move.job().outputName());
+        }
+    }
+
+    private static String nameOf(PumpRecord pump) {
+        return pump.moveId() + "-" + pump.process().pid();
+    }
+
+    List<PumpRecord> find(Predicate<PumpRecord> wanted) {
+        return byProcess.values().stream().filter(wanted).toList();
+    }
+
+    boolean has(ProcessId process) {
+        return byProcess.containsKey(process);
+    }
+
+    private List<PumpRecord> atJob(String jobId) {
+        return find(pump -> pump.isAtJob() && pump.jobId().equals(jobId));
+    }
+
+    /** Ends pumps without a report to their peers. */
+    void drop(Predicate<PumpRecord> unwanted) {
+        for (PumpRecord pump : find(unwanted)) {
+            byProcess.remove(pump.process());
+            pump.process().signal(SIGKILL);
+            try {
+                files.delete(nameOf(pump));
+            } catch (IOException e) {
+                LOG.warn(LogEvent.FILE_ERROR, "cannot remove the record of a pump: {}", e.toString());
+            }
+        }
+    }
+
+    private static Optional<Pump.State> stateOf(PumpRecord record, Pump pump) {
+        synchronized (record) {
+            return pump.state();
+        }
+    }
+
+    /** The result is exact if the job is frozen, even if its pumps continue. */
+    Snapshot snapshot(String jobId) {
+        Snapshot snapshot = new Snapshot(new ArrayList<>(), new HashMap<>());
+        for (PumpRecord record : atJob(jobId)) {
+            try (Pump pump = new Pump(record.process())) {
+                stateOf(record, pump).ifPresent(state -> add(snapshot, record, pump, state));
+            }
+        }
+        return snapshot;
+    }
+
+    private static void add(Snapshot snapshot, PumpRecord record, Pump pump, Pump.State state) {
+        String id = record.relayId();
+        if (state.isDiverted()) {
+            snapshot.contentByPipe().put(record.streamKey(), new OpenFile.Freed());
+            return;
+        }
+        byte[] queued = record.isInput() ? new byte[0] : pump.queued();
+        long position = record.isInput()
+                ? state.position() - state.unreadBytes()
+                : state.position() + state.unreadBytes() - queued.length;
+        snapshot.relays().add(new Relay(id, record.node(), record.isInput(), position, queued));
+        snapshot.contentByPipe()
+                .put(
+                        record.streamKey(),
+                        record.isInput() ? new OpenFile.Relayed(id, "") : new OpenFile.Relayed("", id));
+    }
+
+    /** Waits until the caller of an ended job has its output so far, and the input that the job has not read. */
+    void flush(String jobId, BooleanSupplier callerWaits) {
+        for (PumpRecord record : atJob(jobId)) {
+            try (Pump pump = new Pump(record.process())) {
+                pump.order(Pump.Order.STOP);
+                long goal = record.isInput()
+                        ? Long.MAX_VALUE
+                        : stateOf(record, pump)
+                                .map(state -> state.position() + state.unreadBytes())
+                                .orElse(0L);
+                for (int polls = 1;
+                        callerWaits.getAsBoolean()
+                                && stateOf(record, pump)
+                                        .filter(state -> state.position() < goal)
+                                        .isPresent();
+                        polls++) {
+                    LockSupport.parkNanos(Math.min(polls, 100) * POLL_NANOS);
+                }
+            }
+        }
+    }
+
+    /** Returns the jobs that use streams of this node. With {@code frees}, also begins to free them. */
+    Set<String> relayedJobs(boolean frees) {
+        drop(pump -> !pump.isAtJob() && !pump.process().isAlive());
+        List<PumpRecord> living = find(pump -> !pump.isAtJob());
+        for (PumpRecord record : frees ? living : List.<PumpRecord>of()) {
+            try (Pump pump = new Pump(record.process())) {
+                pump.order(Pump.Order.FREE);
+            }
+        }
+        return living.stream().map(PumpRecord::jobId).collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,125 @@
+package org.fulcrum.runtime.move.job;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.job.Pump;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries the packets between the two pumps of each relay. The node with the job connects. Thread-safe. */
+final class RelayLink {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayLink.class);
+    private static final long RETRY_NANOS = 1_000_000_000;
+    private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(20);
+    private static final int EXIT_TIMEOUT_MILLIS = 1_000;
+
+    private final JobContext context;
+    private final Handovers handovers;
+    private final Pumps pumps;
+    private final Map<String, Service> servicesByRelay = new ConcurrentHashMap<>();
+
+    private record Service(JobLink link, CompletableFuture<Boolean> end) {}
+
+    RelayLink(JobContext context, Handovers handovers) {
+        this.context = context;
+        this.handovers = handovers;
+        pumps = context.pumps();
+    }
+
+    /** Starts one thread per pump of a job that has arrived. */
+    void connect(MoveRecord arrival) {
+        pumps.find(pump -> pump.isAtJob() && pump.moveId().equals(arrival.moveId()))
+                .forEach(pump -> Thread.ofPlatform()
+                        .daemon()
+                        .name("relay " + pump.relayId())
+                        .start(() -> run(pump)));
+    }
+
+    private void run(PumpRecord record) {
+        while (pumps.has(record.process())) {
+            try {
+                requireSettledJob(record);
+                try (JobLink link = context.connect(record.node())) {
+                    link.send(new JobMessage.Connect(record.relayId()));
+                    carry(link, Optional.of(record));
+                }
+                record.process().awaitEnd(-1); // the pump may still write to the output file
+                pumps.drop(record::equals);
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("relay {} cannot reach {}: {}", record.relayId(), record.node(), e.getMessage());
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+    }
+
+    /** Serves the caller's end of a relay. An earlier connection ends first, because it would take packets. */
+    void serve(JobLink link, String relayId) throws IOException {
+        Service service = new Service(link, new CompletableFuture<>());
+        Service earlier = servicesByRelay.put(relayId, service);
+        try {
+            if (earlier != null) {
+                earlier.link().stream().cut();
+                earlier.end().join();
+            }
+            Optional<PumpRecord> record = pumps
+                    .find(pump -> !pump.isAtJob() && pump.relayId().equals(relayId))
+                    .stream()
+                    .findFirst();
+            carry(link, record);
+            record.ifPresent(ended -> {
+                ended.process().awaitEnd(EXIT_TIMEOUT_MILLIS);
+                pumps.drop(ended::equals);
+            });
+        } finally {
+            servicesByRelay.remove(relayId, service);
+            service.end().complete(true);
+        }
+    }
+
+    /** Returns when one pump no longer needs the other, and both nodes know this. */
+    private void carry(JobLink link, Optional<PumpRecord> record) throws IOException {
+        try (Pump pump = new Pump(record.map(PumpRecord::process).orElse(ProcessId.NONE))) {
+            pump.order(Pump.Order.CONNECTED);
+            while (true) {
+                Optional<byte[]> outgoing = pump.receive();
+                Optional<byte[]> incoming = link.receivePacket(false);
+                boolean hasEnded = outgoing.filter(Pump::isLast).isPresent();
+                // A pump that has ended its relay does not move with the job.
+                if (record.filter(own -> own.isAtJob() && !(hasEnded && pumps.has(own.process())))
+                        .isPresent()) {
+                    requireSettledJob(record.get());
+                }
+                incoming.ifPresent(pump::send);
+                if (incoming.filter(Pump::isLast).isPresent()) {
+                    link.sendPacket(incoming.get());
+                    return;
+                }
+                if (outgoing.isPresent()) {
+                    link.sendPacket(outgoing.get());
+                } else if (incoming.isEmpty()) {
+                    FileCalls.awaitEvents(link.stream().socket().fd(), pump.fd(), -1);
+                }
+                if (hasEnded) {
+                    while (!Pump.isLast(link.receivePacket(true).orElseThrow())) {}
+                    return;
+                }
+            }
+        }
+    }
+
+    /** The end of a job's old copy must not pass for the end of its streams. */
+    private void requireSettledJob(PumpRecord record) throws IOException {
+        if (!handovers
+                .betweenMoves(record.jobId(), MOVE_TIMEOUT, () -> pumps.has(record.process()))
+                .orElse(false)) {
+            throw new IOException("the job is moving or has left");
+        }
+    }
+}
