@@ -2,6 +2,7 @@ package org.fulcrum.chaos;
 
 import java.util.List;
 import java.util.Locale;
+import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Programs;
 
 /** The command {@code ./fulcrum lab chaos [OPTIONS]}: moves programs at random and checks their results. */
@@ -30,8 +31,14 @@ public final class Chaos {
             System.exit(0);
         }
         Tally tally;
-        try (ChaosLab lab = new ChaosLab(options)) {
-            tally = new ChaosRun(lab, options).runAll();
+        if (options.jobs()) {
+            try (Lab lab = ChaosLab.up(options)) {
+                tally = new JobChaos(lab, options).runAll();
+            }
+        } else {
+            try (ChaosLab lab = new ChaosLab(options)) {
+                tally = new ChaosRun(lab, options).runAll();
+            }
         }
         System.out.print(options.json() ? tally.json(options) + "\n" : tally.table(options));
         System.exit(tally.isSuccess(options.faults()) ? 0 : 1);
@@ -39,7 +46,7 @@ public final class Chaos {
 
     private static String help() {
         return """
-            usage: ./fulcrum lab chaos [--moves N] [--faults | --vm] [--sites] [--config LINE]... [--seed S] [--programs K] [--json]
+            usage: ./fulcrum lab chaos [--moves N] [--faults | --vm] [--sites | --jobs] [--config LINE]... [--seed S] [--programs K] [--json]
 
             Moves programs at random between the three nodes of a separate lab. Each program must end with the same
             result as without moves. Any other result is printed as a divergence.
@@ -47,6 +54,7 @@ public final class Chaos {
               --moves N      number of moves that must succeed, default %d
               --faults       pause and kill runtimes; cut links, let them flap, and drop packets in one direction
               --sites        make n1 and n2 one site, and n3 another
+              --jobs         move whole jobs; --faults then cuts the power of both machines at each fault point
               --config LINE  add KEY=VALUE to the configuration of all nodes, or 'NODE: KEY=VALUE' to that of one
               --vm           run n3 as a virtual machine with Debian's kernel and a basic processor; ten times slower
               --seed S       repeat the random choices of an earlier run; by default, the seed is new and is printed

@@ -12,8 +12,12 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
@@ -52,11 +56,7 @@ final class ChaosLab implements AutoCloseable {
     /** Starts the lab, and runs each program once without moves. No program starts on a virtual machine. */
     ChaosLab(ChaosOptions options) throws InterruptedException {
         this.hasVm = options.vm();
-        // With different values of this variable, two runs can share a machine.
-        String name = Optional.ofNullable(System.getenv("FULCRUM_LAB"))
-                .map(prefix -> prefix + "-chaos")
-                .orElse("chaos");
-        lab = Lab.upWithArguments(name, options.labArguments().toArray(String[]::new));
+        lab = up(options);
         homes = Chaos.NODES.stream()
                 .filter(n -> !hasVm || !n.equals(Chaos.NODES.getLast()))
                 .toList();
@@ -68,6 +68,26 @@ final class ChaosLab implements AutoCloseable {
             throw e;
         }
         System.err.println("chaos: " + expected.size() + " programs have run without moves");
+    }
+
+    /** Starts a lab without programs. */
+    static Lab up(ChaosOptions options) {
+        // With different values of this variable, two runs can share a machine.
+        String name = Optional.ofNullable(System.getenv("FULCRUM_LAB"))
+                .map(prefix -> prefix + "-chaos")
+                .orElse("chaos");
+        return Lab.upWithArguments(name, options.labArguments().toArray(String[]::new));
+    }
+
+    /** Waits for a condition. After 4 minutes, throws an exception that shows {@code state}. */
+    static void await(String expectation, BooleanSupplier condition, Supplier<Object> state) {
+        long deadline = System.nanoTime() + NODE_TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IllegalStateException("expected that " + expectation + ", but found " + state.get());
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+        }
     }
 
     Lab lab() {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param faults true to pause and kill runtimes and to disturb the network during the run
  * @param vm true if the last node is a virtual machine with another kernel and processor
  * @param sites true if n1 and n2 are one site, and n3 is another
+ * @param jobs true to move whole jobs
  * @param config lines for the configuration of all nodes, or of one node in the form {@code NODE: KEY=VALUE}
  * @param json true to print JSON
  * @param help true to print only the help
@@ -24,6 +25,7 @@ record ChaosOptions(
         boolean faults,
         boolean vm,
         boolean sites,
+        boolean jobs,
         List<String> config,
         boolean json,
         boolean help) {
@@ -45,6 +47,7 @@ record ChaosOptions(
         boolean faults = false;
         boolean machine = false;
         boolean sites = false;
+        boolean jobs = false;
         List<String> config = new ArrayList<>();
         boolean json = false;
         boolean help = false;
@@ -57,16 +60,20 @@ record ChaosOptions(
                 case "--vm" -> machine = true;
                 case "--sites" -> sites = true;
                 case "--config" -> config.add(configLine(arguments, ++i));
+                case "--jobs" -> jobs = true;
                 case "--json" -> json = true;
                 case "-h", "--help" -> help = true;
                 default -> throw new IllegalArgumentException("unknown option '" + arguments[i] + "'");
             }
         }
+        if (jobs && (machine || sites)) {
+            throw new IllegalArgumentException("--jobs cannot be combined with --vm or --sites");
+        }
         if (machine && faults) {
             throw new IllegalArgumentException(
                     "--vm and --faults cannot be combined: faults do not reach a virtual machine");
         }
-        return new ChaosOptions(moves, seed, programs, faults, machine, sites, List.copyOf(config), json, help);
+        return new ChaosOptions(moves, seed, programs, faults, machine, sites, jobs, List.copyOf(config), json, help);
     }
 
     private static String configLine(String[] arguments, int at) {

@@ -83,6 +83,14 @@ public record LabNode(String name, Path root, Duration timeout) {
         return ask(request);
     }
 
+    /** Gives a job a new home, and waits for the end of the move. The order is never repeated. */
+    public JsonObject migrateJob(String id, String to) {
+        JsonObject request = request("job-migrate");
+        request.addProperty("job", id);
+        request.addProperty("to", to);
+        return askOnce(request);
+    }
+
     /**
      * Moves a process as soon as its previous move has ended, and returns the {@code result} of the answer. After a
      * homecoming, a program already runs while home still refuses the next move.

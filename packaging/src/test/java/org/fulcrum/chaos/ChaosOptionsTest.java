@@ -15,7 +15,7 @@ class ChaosOptionsTest {
     void allOptionsAreParsed() {
         ChaosOptions options =
                 ChaosOptions.parse("--moves", "3000", "--seed", "7", "--programs", "5", "--faults", "--json");
-        assertEquals(new ChaosOptions(3000, 7, 5, true, false, false, List.of(), true, false), options);
+        assertEquals(new ChaosOptions(3000, 7, 5, true, false, false, false, List.of(), true, false), options);
         assertTrue(ChaosOptions.parse("--vm").vm());
     }
 

@@ -44,7 +44,7 @@ class ChaosTest {
     private void moveProgramsAndCheckResults(int moves, boolean faults) throws InterruptedException {
         ChaosOptions defaults = ChaosOptions.parse("--moves", String.valueOf(moves));
         ChaosOptions options = new ChaosOptions(
-                moves, TestRun.seed(), defaults.programs(), faults, false, false, List.of(), false, false);
+                moves, TestRun.seed(), defaults.programs(), faults, false, false, false, List.of(), false, false);
         Tally tally = new ChaosRun(lab, options).runAll();
         String table = tally.table(options);
         System.out.println(table);
@@ -100,5 +100,12 @@ class ChaosTest {
     @Test
     void noWrongResultsWhenRuntimesAndNetworksFail() throws InterruptedException {
         moveProgramsAndCheckResults(MOVES_WITH_FAULTS, true);
+    }
+
+    @Test
+    void movedJobsHaveCorrectResults() {
+        ChaosOptions options = ChaosOptions.parse("--jobs", "--moves", String.valueOf(MOVES));
+        Tally tally = new JobChaos(lab.lab(), options).runAll();
+        assertTrue(tally.isSuccess(false), tally.table(options));
     }
 }
