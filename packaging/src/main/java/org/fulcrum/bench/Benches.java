@@ -61,8 +61,8 @@ final class Benches {
                     nodes -> FullNodeBench.measure()),
             new NamedBench(
                     "jobs",
-                    "whole jobs: speed at a new home, the pause, and the drain of 64 jobs",
-                    nodes -> JobBench.measure()),
+                    "whole jobs: speed at a new home, the pause, and drains of small and of large jobs",
+                    JobBench::measure),
             new NamedBench(
                     "console",
                     "the console's window with 1,000 nodes and 20,000 programs",

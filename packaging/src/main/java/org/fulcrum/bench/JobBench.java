@@ -16,6 +16,9 @@ import org.fulcrum.lab.Lab;
 final class JobBench {
     private static final int SAMPLES = 9;
     private static final int DRAINED_JOBS = 64;
+    private static final int LARGE_JOBS = 4;
+    private static final long LARGE_BYTES = 1L << 30;
+    private static final int STREAM_PORT = 6500;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     /** Executes each line that arrives through a named pipe. Between two lines, the job has no such pipe open. */
@@ -27,7 +30,7 @@ final class JobBench {
         this.lab = lab;
     }
 
-    static List<Measurement> measure() throws IOException, InterruptedException {
+    static List<Measurement> measure(NodeBenches nodes) throws IOException, InterruptedException {
         try (Lab lab = Lab.up("bench-jobs", 3)) {
             for (String node : List.of("n1", "n2", "n3")) {
                 new RuntimeUsage(lab, node).awaitWarmUp();
@@ -35,6 +38,7 @@ final class JobBench {
             JobBench bench = new JobBench(lab);
             List<Measurement> rows = new ArrayList<>(bench.speeds());
             rows.add(bench.pause());
+            rows.add(bench.drainOfLargeJobs(nodes));
             rows.add(bench.drain());
             return rows;
         }
@@ -121,14 +125,37 @@ final class JobBench {
                 "pause of a job of 8 small processes", "ms", values, "a job of one process", baseline, Goal.atMost(4));
     }
 
+    private Measurement drainOfLargeJobs(NodeBenches nodes) throws IOException {
+        double[] values = new double[3];
+        double[] baseline = new double[values.length];
+        for (int round = 0; round < values.length; round++) {
+            baseline[round] = nodes.streamBytesPerSecond(STREAM_PORT + round, LARGE_JOBS * LARGE_BYTES) / 1e6;
+            List<Path> workers = new ArrayList<>();
+            for (int i = 0; i < LARGE_JOBS; i++) {
+                workers.add(start("n1", "large" + round + "-" + i, 1));
+                double unusedSeconds = seconds(
+                        workers.getLast(),
+                        "read -r < <(exec perl -e '$m = 1; $m x= " + LARGE_BYTES + "; close STDOUT; sleep')");
+            }
+            values[round] = LARGE_JOBS * LARGE_BYTES / 1e6 / drainSeconds();
+            lab.fulcrum("n1", "undrain", "n1").requireSuccess();
+            workers.forEach(worker -> lab.fulcrum("n1", "kill", id(worker)).requireSuccess());
+        }
+        return Measurement.withBaseline(
+                "drain of 4 jobs with 1 GiB each",
+                "MB/s",
+                values,
+                "one TCP stream into fresh memory",
+                baseline,
+                Goal.atLeast(0.8));
+    }
+
     private Measurement drain() throws IOException {
         List<Path> workers = new ArrayList<>();
         for (int i = 0; i < DRAINED_JOBS; i++) {
             workers.add(start("n1", "drained" + i, 4));
         }
-        long start = System.nanoTime();
-        lab.exec("n1", TIMEOUT, "fulcrum", "drain", "n1", "--jobs", "--wait").requireSuccess();
-        double seconds = (System.nanoTime() - start) / 1e9;
+        double seconds = drainSeconds();
         lab.off("n1");
         for (Path worker : workers) {
             lab.exec("n2", "env", "-C", worker.toString(), "sh", "-c", "echo >ask; cat answer")
@@ -136,5 +163,11 @@ final class JobBench {
         }
         return Measurement.withoutBaseline(
                 "drain of 64 jobs with 4 small processes each", "s", new Samples(seconds), Goal.atMost(90));
+    }
+
+    private double drainSeconds() {
+        long start = System.nanoTime();
+        lab.exec("n1", TIMEOUT, "fulcrum", "drain", "n1", "--jobs", "--wait").requireSuccess();
+        return (System.nanoTime() - start) / 1e9;
     }
 }
