@@ -138,6 +138,16 @@ class JobFaultsTest {
     }
 
     @Test
+    void jobThatDiesAtItsArrivalIsReportedAsLost() throws IOException {
+        try (ScriptJob job = new ScriptJob(lab, SCRIPT)) {
+            cutPower(job, JobFaultPoint.JOB_RUNNING, "n2", "n2");
+            lab.on("n2");
+            job.awaitState("lost");
+            assertEquals(69, job.callerResult().status());
+        }
+    }
+
+    @Test
     void jobOutlivesTheSignalsOfAShutdownAndItsFirstHome() throws IOException {
         try (ScriptJob job = new ScriptJob(lab, SCRIPT)) {
             job.moveTo("n2");

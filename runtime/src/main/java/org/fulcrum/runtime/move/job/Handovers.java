@@ -15,6 +15,7 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 /** The moves of jobs that have not ended on this node, at most one per job. Thread-safe. */
 final class Handovers {
     private static final long RETRY_NANOS = 1_000_000_000;
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
     private final JobContext context;
     private final MoveRecords records;
@@ -29,6 +30,14 @@ final class Handovers {
 
     /** Continues the moves of earlier runtimes. */
     void takeOver() throws IOException {
+        // A cut in power may have come between the record of a move and the entry in the node's list of jobs.
+        for (MoveRecord record : records.latestOutcomes()) {
+            if (record.state().runs()) {
+                context.home().arrived(record.job());
+            } else {
+                context.home().left(record.job(), record.peer());
+            }
+        }
         for (MoveRecord record : records.all()) {
             Handover handover = new Handover(context, records, record, false, this::end);
             if (record.state().isFinal() && !handover.copy().exists()) {
@@ -45,7 +54,8 @@ final class Handovers {
     Handover begin(MoveRecord record) throws IOException {
         Handover handover = new Handover(context, records, record, true, this::end);
         synchronized (this) {
-            if (ofJob(record.job().id()).isPresent()
+            // A job can come back before this node has dropped its old copy.
+            if (betweenMoves(record.job().id(), END_TIMEOUT, () -> true).isEmpty()
                     || records.get(record.moveId()).isPresent()) {
                 throw new IOException("another move of the job has not ended on " + context.self());
             }

@@ -20,6 +20,7 @@ final class MoveRecords {
 
     private static final String STATUS = ".status";
     private static final Duration LIFETIME = Duration.ofDays(30);
+    private static final Duration LATEST = Duration.ofMinutes(5);
 
     private final RecordFiles<MoveRecord> files;
     private final Map<String, MoveRecord> byId = new ConcurrentHashMap<>();
@@ -60,6 +61,23 @@ final class MoveRecords {
                 .filter(r -> r.state() == JobHandover.RUNNING || r.state() == JobHandover.LEFT)
                 .max(Comparator.<MoveRecord>comparingLong(r -> r.job().epoch())
                         .thenComparing(r -> r.state().isOfOldHome()));
+    }
+
+    /**
+     * Returns the last arrival or departure of the jobs that have moved within 5 minutes before the newest record,
+     * unless they have ended here.
+     */
+    List<MoveRecord> latestOutcomes() {
+        long since = all().stream().mapToLong(this::storedMillis).max().orElse(0) - LATEST.toMillis();
+        return all().stream()
+                .filter(record -> storedMillis(record) >= since)
+                .filter(record -> waitStatus(record).isEmpty()
+                        && lastOf(record.job().id()).equals(Optional.of(record)))
+                .toList();
+    }
+
+    private long storedMillis(MoveRecord record) {
+        return files.fileOf(record.moveId()).toFile().lastModified();
     }
 
     /** Returns the file into which the keeper writes the job's status. */
