@@ -148,6 +148,20 @@ class JobFaultsTest {
     }
 
     @Test
+    void jobIsFreedFromThePipeOfARebootedMachine() throws IOException {
+        try (ScriptJob job = new ScriptJob(lab, "$JOB 2>&1 | cat", ScriptJob.PAUSE + "seq 50000")) {
+            job.moveTo("n2");
+            lab.off("n1");
+            job.resume();
+            lab.on("n1");
+            Waits.until(
+                    "the output is in a file",
+                    ScriptJob.TIMEOUT,
+                    () -> job.text("fulcrum-" + job.id() + ".out").lines().count() == 50_000);
+        }
+    }
+
+    @Test
     void jobOutlivesTheSignalsOfAShutdownAndItsFirstHome() throws IOException {
         try (ScriptJob job = new ScriptJob(lab, SCRIPT)) {
             job.moveTo("n2");

@@ -57,6 +57,22 @@ class JobStreamsTest {
     }
 
     @Test
+    void jobInTheBackgroundLeavesTheTerminalToItsShellAndOutlivesIt() throws IOException {
+        String wait = "until [ -e go ]; do sleep 0.1; done; ";
+        String call = "(" + wait + "echo key) | SHELL=/bin/bash script -E never -qc 'set -m; $JOB & " + wait
+                + "sleep 1; read k; echo $k' /dev/null; touch closed";
+        try (ScriptJob job = new ScriptJob(
+                lab, call, "trap '' HUP; touch ready; until [ -e closed ]; do sleep 0.1; done; hostname")) {
+            job.moveTo("n2");
+            assertEquals("key", job.finish().requireSuccess().strip());
+            Waits.until(
+                    "the output is in a file",
+                    ScriptJob.TIMEOUT,
+                    () -> job.text("fulcrum-" + job.id() + ".out").equals("n2"));
+        }
+    }
+
+    @Test
     void everyByteArrivesOnceThroughMovesAndDeathsOfRuntimes() throws IOException {
         String call =
                 "until [ -e go ]; do head -c 300000 /dev/urandom; sleep 0.02; done | tee in | $JOB | cat >copy; cmp in copy && rm in copy";

@@ -58,7 +58,7 @@ final class NodeTies {
                         "a new home cannot apply the limit in " + file + "; move the processes one by one")));
     }
 
-    private static boolean isLimit(Path file) {
+    static boolean isLimit(Path file) {
         String value = KernelFiles.read(file).strip();
         return !UNLIMITED.matcher(value).matches()
                 && (!file.endsWith("pids.max")
