@@ -74,7 +74,7 @@ public final class FrozenMember {
         frozen.send(socket, new PageRound(pages, true), _ -> {});
     }
 
-    /** Ends the tracing. From now on, only {@link FrozenCopy} can resume the process. */
+    /** Ends the tracing. From now on, only {@code FrozenCopy} can resume the process. */
     public void leaveWaiting() {
         try (frozen) {
             boolean unusedDone = frozen.call(process -> {

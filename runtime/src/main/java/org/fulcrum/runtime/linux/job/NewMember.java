@@ -115,7 +115,7 @@ public final class NewMember implements AutoCloseable {
      * Restores everything else, and leaves the process in its waiting loop.
      *
      * @param rawLeadNanos {@code Clocks.rawLeadNanos} of the old home
-     * @return the threads with which {@link FrozenCopy} must resume the process
+     * @return the threads with which {@code FrozenCopy} must resume the process
      */
     public ProcessImage complete(long rawLeadNanos) {
         return tracer.call(() -> {

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.core.residency.JobHandover;
-import org.fulcrum.runtime.linux.job.FrozenCopy;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;

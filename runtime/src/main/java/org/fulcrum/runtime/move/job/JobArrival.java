@@ -23,7 +23,6 @@ import org.fulcrum.runtime.guest.MemoryPromises;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.UserAgent;
-import org.fulcrum.runtime.linux.job.FrozenCopy;
 import org.fulcrum.runtime.linux.job.NewFamily;
 import org.fulcrum.runtime.linux.job.NewFiles;
 import org.fulcrum.runtime.linux.job.NewMember;

@@ -12,7 +12,6 @@ import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.inventory.JobInventory;
 import org.fulcrum.runtime.linux.inventory.JobScope;
 import org.fulcrum.runtime.linux.inventory.UsedFile;
-import org.fulcrum.runtime.linux.job.FrozenCopy;
 import org.fulcrum.runtime.linux.job.FrozenMember;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.linux.net.StreamSocket;

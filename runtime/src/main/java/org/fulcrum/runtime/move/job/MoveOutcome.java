@@ -10,7 +10,6 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
-import org.fulcrum.runtime.linux.job.FrozenCopy;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.linux.job.Stub;
 import org.fulcrum.runtime.log.LogEvent;

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.JobHandover;
-import org.fulcrum.runtime.linux.job.FrozenCopy;
 import org.fulcrum.runtime.linux.job.NewFamily;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.platform.job.JobUser;

@@ -13,7 +13,6 @@ import java.util.List;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.JobHandover;
-import org.fulcrum.runtime.linux.job.FrozenCopy;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.platform.job.FileLock;
 import org.fulcrum.runtime.platform.job.JobUser;

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.linux.job;
+package org.fulcrum.runtime.move.job;
 
 import static org.fulcrum.runtime.abi.FileControl.F_OFD_SETLK;
 import static org.fulcrum.runtime.abi.FileControl.F_RDLCK;
@@ -25,6 +25,7 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.linux.trace.Ptrace;
