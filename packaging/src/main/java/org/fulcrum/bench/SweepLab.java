@@ -19,7 +19,7 @@ final class SweepLab implements AutoCloseable {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final double CPUS = 0.6;
     private static final Duration TIMEOUT = Duration.ofHours(1);
-    private static final Pattern MOVE = Pattern.compile("Engine: .* moved from .* frozen ([0-9.]+) ms");
+    private static final Pattern MOVE = Pattern.compile("(?:Engine|JobEvents): .* moved from .* frozen ([0-9.]+) ms");
 
     /** Pause before each sweep, in which the measured load of earlier work disappears. */
     private static final Duration PAUSE = Duration.ofSeconds(4);
