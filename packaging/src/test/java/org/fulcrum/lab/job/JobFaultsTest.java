@@ -162,6 +162,28 @@ class JobFaultsTest {
     }
 
     @Test
+    void drainWaitsForAGuestThatIsStillArriving() throws IOException {
+        try (ScriptJob job =
+                new ScriptJob(lab, "echo $$ >pid; exec perl -e 'mkdir q(ready); sleep 1 until -e q(go)'")) {
+            NodeRuntime home = new NodeRuntime(lab, "n1");
+            home.setFaultPoint("DEPART_CAPTURED", "hold");
+            Process move = lab.startCommand("n1", "fulcrum", "migrate", job.text("pid"), "n2");
+            Waits.until("the move is held", ScriptJob.TIMEOUT, () -> Files.exists(home.heldFile()));
+            int plain =
+                    lab.fulcrum("n2", "drain", "n2", "--wait", "--timeout", "1").status();
+            int withJobs = lab.fulcrum("n2", "drain", "n2", "--jobs", "--wait", "--timeout", "1")
+                    .status();
+            Files.delete(home.heldFile());
+            Lab.CommandResult unusedResult = Lab.awaitResult(move, ScriptJob.TIMEOUT);
+            lab.fulcrum("n2", "drain", "n2", "--jobs", "--wait").requireSuccess();
+            job.finish().requireSuccess();
+            assertEquals(List.of(1, 1), List.of(plain, withJobs));
+        } finally {
+            lab.fulcrum("n2", "undrain", "n2").requireSuccess();
+        }
+    }
+
+    @Test
     void jobOutlivesTheSignalsOfAShutdownAndItsFirstHome() throws IOException {
         try (ScriptJob job = new ScriptJob(lab, SCRIPT)) {
             job.moveTo("n2");

@@ -34,6 +34,7 @@ public final class GuestBodies implements AutoCloseable {
     private final Set<GuestBody> guests = ConcurrentHashMap.newKeySet();
     private final MemoryPromises promises = new MemoryPromises(System::nanoTime, ProcFs::privateBytes);
     private final GuestUpkeep upkeep = new GuestUpkeep(guests, promises);
+    private volatile boolean isOpen = true;
 
     /**
      * Creates a host without bodies.
@@ -73,6 +74,12 @@ public final class GuestBodies implements AutoCloseable {
         GuestBody guest = new GuestBody(this, admitted, promise, stream);
         promise.confirm();
         guests.add(guest);
+        // The token may be older than a drain. In this order, the drain either sees the body or prevents it.
+        if (!isOpen) {
+            guest.close();
+            stream.close();
+            return;
+        }
         try {
             upkeep.start();
         } catch (OutOfMemoryError noThread) {
@@ -85,6 +92,16 @@ public final class GuestBodies implements AutoCloseable {
     /** Returns the number of bodies, including those that are being built or expected. */
     public int count() {
         return guests.size() + promises.offerCount();
+    }
+
+    /** Sets whether moves to this node may begin. */
+    public void setOpen(boolean open) {
+        isOpen = open;
+    }
+
+    /** Returns the number of bodies that are being built. */
+    public int arrivingCount() {
+        return (int) guests.stream().filter(guest -> !guest.isComplete()).count();
     }
 
     /** Returns the memory that is promised to arriving programs. */

@@ -89,6 +89,9 @@ public interface Engine {
     /** Returns the bodies that this node hosts. */
     List<GuestProcess> guests();
 
+    /** Returns the number of bodies that are being built. To miss none, call this before {@link #guests}. */
+    int arrivingGuests();
+
     /**
      * Runs the preflight of a move, which changes nothing.
      *

@@ -213,6 +213,11 @@ public final class NodeEngine implements Engine {
     }
 
     @Override
+    public int arrivingGuests() {
+        return guestBodies.arrivingCount();
+    }
+
+    @Override
     public boolean isPrivileged(int pid) {
         return processes.isPrivileged(pid);
     }

@@ -278,6 +278,7 @@ public final class NodeDrain implements AutoCloseable {
                 || NodeViews.reportOf(inputs.self(), inputs.rows().get()).isEmpty()) {
             return;
         }
+        int arriving = engine.arrivingGuests();
         List<ProcessKey> programs = programsToMove();
         attempts.keySet().retainAll(Set.copyOf(programs));
         failedTargets.keySet().removeIf(id -> !attempts.containsKey(NodeViews.processKey(id)));
@@ -286,7 +287,7 @@ public final class NodeDrain implements AutoCloseable {
         List<String> stuck = Stream.concat(programs.stream().flatMap(this::failure), jobs.stream())
                 .limit(NodeAvailability.MAX_STUCK)
                 .toList();
-        int left = programs.size() + jobs.size();
+        int left = arriving + programs.size() + jobs.size();
         setAvailability(availability.withState(left == 0 ? State.DRAINED : State.DRAINING, left, stuck));
     }
 

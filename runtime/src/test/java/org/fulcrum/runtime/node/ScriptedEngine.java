@@ -270,4 +270,9 @@ public final class ScriptedEngine implements Engine {
     public long lostProcesses() {
         return 0;
     }
+
+    @Override
+    public int arrivingGuests() {
+        return 0;
+    }
 }

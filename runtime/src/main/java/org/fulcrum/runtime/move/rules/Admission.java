@@ -42,6 +42,7 @@ public final class Admission {
     /** Closes this node to all processes for the given reason, or opens the node again if {@code reason} is empty. */
     public synchronized void setGuestRefusal(Optional<String> reason) {
         guestRefusal = reason;
+        guestBodies.setOpen(reason.isEmpty());
     }
 
     /** Sets a further check for arriving processes. The check returns the reason for a refusal, or empty. */

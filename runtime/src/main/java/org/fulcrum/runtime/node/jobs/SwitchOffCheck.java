@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.jobs;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,14 +66,16 @@ record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engi
 
     /** Returns one line per guest. {@code stuck} has the obstacles of guests, each after the key and a colon. */
     List<String> guests(List<String> stuck) {
-        return engine.guests().stream()
+        List<String> lines = new ArrayList<>(Collections.nCopies(engine.arrivingGuests(), "a guest is still arriving"));
+        engine.guests().stream()
                 .map(guest -> guest.key() + ": ")
                 .map(start -> "guest "
                         + stuck.stream()
                                 .filter(line -> line.startsWith(start))
                                 .findFirst()
                                 .orElse(start + "has not left yet"))
-                .toList();
+                .forEach(lines::add);
+        return lines;
     }
 
     /** Returns one line per process of a user that Fulcrum does not manage. */
