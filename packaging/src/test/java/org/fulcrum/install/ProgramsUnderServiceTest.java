@@ -1,6 +1,7 @@
 package org.fulcrum.install;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -18,9 +19,12 @@ import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("runtime.job")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProgramsUnderServiceTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int MOVES = 4;
@@ -40,7 +45,8 @@ class ProgramsUnderServiceTest {
     private final Lab lab = Machine.startLab("t-under-service", 3);
     private final Machine n1 = new Machine(lab, "n1");
     private final Machine n2 = new Machine(lab, "n2");
-    private final List<Machine> machines = List.of(n1, n2, new Machine(lab, "n3"));
+    private final Machine n3 = new Machine(lab, "n3");
+    private final List<Machine> machines = List.of(n1, n2, n3);
 
     /** Only n2 is better than n1 for a new job. */
     @BeforeAll
@@ -114,10 +120,7 @@ class ProgramsUnderServiceTest {
     @Test
     void nodesThatHostEachOthersProgramsRestartAtOnce() throws IOException {
         List<Echo> programs = List.of(startAway(n1, n2), startAway(n2, n1));
-        List<Process> restarts = machines.stream()
-                .map(machine -> lab.startCommand(machine.name(), "systemctl", "restart", "fulcrum"))
-                .toList();
-        restarts.forEach(restart -> Lab.awaitResult(restart, TIMEOUT).requireSuccess());
+        restartAtOnce(machines);
         for (Echo program : programs) {
             program.assertEndsNormally();
         }
@@ -151,12 +154,74 @@ class ProgramsUnderServiceTest {
         assertEquals("n2\n0\nNoNewPrivs:\t0\n", Lab.awaitResult(caller, TIMEOUT).requireSuccess());
     }
 
+    @Test
+    void relayedPipesSurviveRestartsOfBothServices() throws IOException {
+        Echo job = start(n1, "--no-auto");
+        lab.fulcrum("n1", "migrate", "--job", job.pid(), "n2").requireSuccess();
+        job.assertAnswers();
+        restartAtOnce(List.of(n1, n2));
+        job.assertEndsNormally();
+    }
+
+    /** Runs last, because n1 and n3 stay off. Only n3 is drained, so n1 must notice its shutdown. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void movedJobsSurviveTheShutdownOfTheirOldNodesAndAnUpgradeOfTheNewOne() {
+        n2.run("install -d -o alice /srv/off");
+        String called = startInUnit(n3, "called", "best");
+        String drained = startInUnit(n3, "drained", "here");
+        String moved = startInUnit(n1, "moved", "here");
+        n1.run("fulcrum migrate --job " + moved + " n2");
+        n1.powerOff();
+        n3.run("fulcrum drain n3 --jobs --wait");
+        n3.powerOff();
+
+        String runtime = "systemctl show --value -p MainPID fulcrum";
+        String before = n2.run(runtime);
+        assertNotEquals(before, n2.run("dpkg -i *.deb >&2; " + runtime), "the upgrade restarts the node");
+        n2.run("systemctl restart fulcrum; touch /srv/off/go");
+
+        for (String job : List.of(called, drained, moved)) {
+            Lab.CommandResult end = lab.fulcrum("n2", "wait", job);
+            assertEquals(7, end.status(), () -> job + ": " + end.errors() + n2.run("fulcrum jobs; tail /srv/off/*"));
+        }
+        for (String name : List.of("called", "drained", "moved")) {
+            assertEquals("started\nended on n2", n2.run("cat /srv/off/" + name + ".out"));
+            assertEquals("HUP\nTERM", n2.run("sort -u /srv/off/" + name + ".signals"), "signals of the caller");
+        }
+    }
+
+    /**
+     * Starts a job and returns its id. In a shutdown, the caller's unit gets SIGTERM and SIGHUP like a login session. The
+     * unit stops before the runtime, so the runtime sees these signals.
+     */
+    private static String startInUnit(Machine machine, String name, String home) {
+        return machine.run("""
+                cd /srv/off
+                cat >NAME.sh <<'END'
+                trap 'echo TERM >>NAME.signals' TERM; trap 'echo HUP >>NAME.signals' HUP
+                fulcrum run --home HOME -- sh -c 'echo started; echo $FULCRUM_JOB >NAME.id
+                  until [ -e go ]; do sleep 0.1; done; echo ended on $(hostname); exit 7' >>NAME.out 2>&1 &
+                until [ "$(sort -u NAME.signals | wc -l)" = 2 ]; do sleep 0.1; done; sleep 1
+                END
+                install -o alice /dev/null NAME.signals
+                systemd-run -q --same-dir --uid=alice -p After=fulcrum.service -p SendSIGHUP=yes -p TimeoutStopSec=2 bash NAME.sh
+                until [ -s NAME.id ]; do sleep 0.1; done; cat NAME.id""".replace("NAME", name).replace("HOME", home));
+    }
+
     /** The runtime has this flag itself, but a job would lose it. */
     @Test
     void callerWithNoNewPrivsStartsItsJobAtHome() {
         String output =
                 n1.run("cd /srv; runuser -u alice -- setpriv --no-new-privs fulcrum run --home best hostname 2>&1");
         assertTrue(output.contains("no_new_privs") && output.endsWith("\nn1"), output);
+    }
+
+    private void restartAtOnce(List<Machine> restarting) {
+        List<Process> restarts = restarting.stream()
+                .map(machine -> lab.startCommand(machine.name(), "systemctl", "restart", "fulcrum"))
+                .toList();
+        restarts.forEach(restart -> Lab.awaitResult(restart, TIMEOUT).requireSuccess());
     }
 
     private Echo start(Machine home, String flags) throws IOException {
