@@ -125,6 +125,16 @@ class WithoutRootTest {
         assertTrue(refusal.contains("a node without root may not trace"), refusal);
     }
 
+    @SecondTier
+    @Test
+    void jobMoveIsRefusedWithTheCause() throws IOException {
+        Process job = lab.startCommand("n1", asUser(41_000, "fulcrum run -- sh -c 'echo $FULCRUM_JOB; exec cat'"));
+        String refusal = run("n1", "! fulcrum migrate --job " + job.inputReader().readLine() + " n2 2>&1");
+        assertTrue(refusal.contains("n1 runs without root, so it cannot move whole jobs"), refusal);
+        assertEquals("", ask(job));
+        Lab.awaitResult(job, TIMEOUT).requireSuccess();
+    }
+
     private static String ask(Process program) throws IOException {
         program.outputWriter().append('\n').flush();
         return program.inputReader().readLine();
