@@ -192,8 +192,8 @@ class ProgramsUnderServiceTest {
     }
 
     /**
-     * Starts a job and returns its id. In a shutdown, the caller's unit gets SIGTERM and SIGHUP like a login session. The
-     * unit stops before the runtime, so the runtime sees these signals.
+     * Starts a job and returns its id. In a shutdown, the caller's unit gets SIGTERM and SIGHUP like a login session.
+     * The unit stops before the runtime, so the runtime sees these signals.
      */
     private static String startInUnit(Machine machine, String name, String home) {
         return machine.run("""

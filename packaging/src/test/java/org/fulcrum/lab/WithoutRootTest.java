@@ -129,7 +129,8 @@ class WithoutRootTest {
     @Test
     void jobMoveIsRefusedWithTheCause() throws IOException {
         Process job = lab.startCommand("n1", asUser(41_000, "fulcrum run -- sh -c 'echo $FULCRUM_JOB; exec cat'"));
-        String refusal = run("n1", "! fulcrum migrate --job " + job.inputReader().readLine() + " n2 2>&1");
+        String refusal =
+                run("n1", "! fulcrum migrate --job " + job.inputReader().readLine() + " n2 2>&1");
         assertTrue(refusal.contains("n1 runs without root, so it cannot move whole jobs"), refusal);
         assertEquals("", ask(job));
         Lab.awaitResult(job, TIMEOUT).requireSuccess();
