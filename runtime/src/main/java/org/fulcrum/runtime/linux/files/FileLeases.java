@@ -38,6 +38,6 @@ public record FileLeases(Set<String> files) {
 
     /** Returns whether the file of a mapping is leased. */
     public boolean isLeased(Vma v) {
-        return files.contains(v.device() + ":" + v.inode());
+        return files.contains(v.device() + ":" + Long.toUnsignedString(v.inode()));
     }
 }

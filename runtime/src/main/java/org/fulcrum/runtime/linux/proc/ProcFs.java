@@ -164,7 +164,7 @@ public final class ProcFs {
                 access.charAt(3) == 's',
                 Long.parseUnsignedLong(words[2], 16),
                 words[3],
-                Long.parseLong(words[4]),
+                Long.parseUnsignedLong(words[4]),
                 words.length > 5 ? originalPath(words[5].stripLeading()) : "");
     }
 
