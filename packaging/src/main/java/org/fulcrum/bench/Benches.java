@@ -76,6 +76,10 @@ final class Benches {
                     "like sweep, with jobs of 1 to 5 minutes; takes 16 minutes",
                     nodes -> Sweeps.longJobs()),
             new NamedBench(
+                    "sweep-best",
+                    "the long jobs with --home best, compared with a calculation for free moves; takes 10 minutes",
+                    nodes -> Sweeps.longJobsAtBestHomes()),
+            new NamedBench(
                     "mpi-moves",
                     "messages between ranks that are moved at random; each message is checked (paper, section 3.2)",
                     nodes -> MpiStorms.moves(nodes.effort())),

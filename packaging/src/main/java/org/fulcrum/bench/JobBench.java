@@ -15,6 +15,10 @@ import org.fulcrum.lab.Lab;
 /** Measures whole jobs that get new homes. */
 final class JobBench {
     private static final int SAMPLES = 9;
+
+    /** Many short samples, because the speed of a shared machine changes by more than the goal of 2 %. */
+    private static final int SPEED_SAMPLES = 101;
+
     private static final int DRAINED_JOBS = 64;
     private static final int LARGE_JOBS = 4;
     private static final long LARGE_BYTES = 1L << 30;
@@ -96,12 +100,12 @@ final class JobBench {
         double unusedPause = move(id(moved), "n2");
         List<Measurement> rows = new ArrayList<>();
         for (Map.Entry<String, String> task : List.of(
-                Map.entry("computing", "for ((i = 0; i < 100000; i++)); do :; done"),
-                Map.entry("forking", "for i in {1..300}; do /bin/true; done"),
-                Map.entry("reading files", "for i in {1..15000}; do read -r line </etc/passwd; done"))) {
-            double[] values = new double[SAMPLES];
-            double[] baseline = new double[SAMPLES];
-            for (int i = 0; i < SAMPLES; i++) {
+                Map.entry("computing", "for ((i = 0; i < 25000; i++)); do :; done"),
+                Map.entry("forking", "for i in {1..75}; do /bin/true; done"),
+                Map.entry("reading files", "for i in {1..4000}; do read -r line </etc/passwd; done"))) {
+            double[] values = new double[SPEED_SAMPLES];
+            double[] baseline = new double[SPEED_SAMPLES];
+            for (int i = 0; i < SPEED_SAMPLES; i++) {
                 values[i] = seconds(moved, task.getValue());
                 baseline[i] = seconds(unmoved, task.getValue());
             }

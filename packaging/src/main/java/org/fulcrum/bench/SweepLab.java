@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -16,7 +17,7 @@ import org.fulcrum.lab.NodeRuntime;
 
 /** Three new nodes with 0.6 processors each, on which the jobs of a sweep start from n1. Not thread-safe. */
 final class SweepLab implements AutoCloseable {
-    private static final List<String> NODES = List.of("n1", "n2", "n3");
+    static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final double CPUS = 0.6;
     private static final Duration TIMEOUT = Duration.ofHours(1);
     private static final Pattern MOVE = Pattern.compile("(?:Engine|JobEvents): .* moved from .* frozen ([0-9.]+) ms");
@@ -37,6 +38,9 @@ final class SweepLab implements AutoCloseable {
      */
     record Run(double seconds, String output, long moves, double frozenSeconds) {}
 
+    /** A sweep, and the time that each job's processor time would take on a node without other jobs. */
+    record TimedRun(Run run, List<Double> secondsAlone) {}
+
     SweepLab() throws IOException {
         Path script = Checkout.own().resolve("packaging/bench/sweep-job.sh");
         Files.copy(script, directory.resolve("job"), StandardCopyOption.COPY_ATTRIBUTES);
@@ -49,9 +53,28 @@ final class SweepLab implements AutoCloseable {
 
     /** Starts all jobs at once with {@code fulcrum run}. */
     Run withFulcrum(List<String> jobs, String options) throws IOException, InterruptedException {
-        return run(jobs, """
-                while read -r job; do n=$((n + 1)); fulcrum run %s -- ./job $job >out.$n </dev/null & all+=" $!"; done <jobs
-                for pid in $all; do wait $pid; done""".formatted(options));
+        return run(jobs, startAll(options + " -- ./job $job"));
+    }
+
+    /** Like {@link #withFulcrum}, with a shell around each job that measures its processor time. */
+    TimedRun withProcessorTimes(List<String> jobs, String options) throws IOException, InterruptedException {
+        Run run = run(
+                jobs, startAll(options + " -- bash -c \"TIMEFORMAT='%U %S'; { time ./job $job 2>&1; } 2>time.$n\""));
+        return new TimedRun(
+                run,
+                output("cat time.*")
+                        .lines()
+                        .map(line -> Arrays.stream(line.split(" "))
+                                        .mapToDouble(Double::parseDouble)
+                                        .sum()
+                                / CPUS)
+                        .toList());
+    }
+
+    private static String startAll(String arguments) {
+        return """
+                while read -r job; do n=$((n + 1)); fulcrum run %s >out.$n </dev/null & all+=" $!"; done <jobs
+                for pid in $all; do wait $pid; done""".formatted(arguments);
     }
 
     /** Runs the jobs with GNU parallel, two per node at a time. The jobs on n1 need no ssh. */

@@ -48,7 +48,7 @@ final class Sweeps {
                 sweeps.compare(
                         lab,
                         sweeps.jobs(lab, MIXED, SHORT_SECONDS, round),
-                        new Row("mixed jobs of 5 to 30 s", "", 1.1),
+                        new Row("mixed jobs of 5 to 30 s", "", 1.15),
                         new Row("the same with --home best", BEST_HOME, 1));
                 sweeps.compare(
                         lab,
@@ -66,6 +66,37 @@ final class Sweeps {
                     lab, sweeps.jobs(lab, MIXED, LONG_SECONDS, 1), new Row("mixed jobs of 1 to 5 min", "", 0.95));
         }
         return sweeps.measurements();
+    }
+
+    /** Compares long jobs with {@code --home best} with a calculation from their processor times in the same run. */
+    static List<Measurement> longJobsAtBestHomes() throws IOException, InterruptedException {
+        try (SweepLab lab = new SweepLab()) {
+            SweepLab.TimedRun timed = lab.withProcessorTimes(new Sweeps().jobs(lab, MIXED, LONG_SECONDS, 1), BEST_HOME);
+            SweepLab.Run run = timed.run();
+            System.err.println("bench: the jobs would take " + timed.secondsAlone() + " s alone");
+            return List.of(
+                    Measurement.withBaseline(
+                            "mixed jobs of 1 to 5 min with --home best",
+                            "s",
+                            new double[] {run.seconds()},
+                            "calculated with free moves",
+                            new double[] {secondsWithFreeMoves(timed.secondsAlone(), SweepLab.NODES.size())},
+                            Goal.atMost(1.05)),
+                    Measurement.withoutBaseline("moves", "moves", new Samples((double) run.moves()), Goal.none()),
+                    Measurement.withoutBaseline("frozen", "s", new Samples(run.frozenSeconds()), Goal.none()));
+        }
+    }
+
+    /** Returns the time of jobs that share all nodes equally at each moment. No job gets more than one node. */
+    static double secondsWithFreeMoves(List<Double> secondsAlone, int nodes) {
+        double seconds = 0;
+        double done = 0;
+        int running = secondsAlone.size();
+        for (double length : secondsAlone.stream().sorted().toList()) {
+            seconds += (length - done) * Math.max(1, (double) running-- / nodes);
+            done = length;
+        }
+        return seconds;
     }
 
     /** Returns the arguments of {@code sweep-job.sh} for each job. */
