@@ -86,8 +86,9 @@ bool is_shared_directory(const char *path)
 	if (snprintf(name, sizeof(name), "%s/.fulcrum-XXXXXX", path) >= PATH_MAX ||
 	    (fd = mkostemp(name, O_CLOEXEC)) < 0)
 		return has_shared_file(path);
-	close(fd);
+	/* Without a writer, NFS 4 delegates the file to each client, which then keeps its locks to itself. */
 	shared = peer_sees_lock(name, name);
+	close(fd);
 	unlink(name);
 	return shared;
 }

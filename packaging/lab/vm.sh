@@ -15,15 +15,15 @@ readonly here
 readonly boot=${here%/*}/target/vm # kernel and initrd
 readonly memory_mib=1536
 readonly packages=(qemu-system-x86 busybox-static cpio kmod e2fsprogs)
-readonly modules=(virtio_pci virtio_net virtio_blk virtiofs)
+readonly modules=(virtio_pci virtio_net virtio_blk virtiofs nfsv4 nfsd)
 readonly socket_seconds=30
 readonly kernel_options='console=ttyS0 quiet panic=-1 mitigations=off tsc=reliable'
 readonly emulation=(-accel 'tcg,thread=multi' -cpu "max,-avx2,-bmi2,-mpx,-erms${FULCRUM_LAB_VM_LACKS:+,-$FULCRUM_LAB_VM_LACKS}" -m "$memory_mib" -kernel "$boot/kernel"
-  -initrd "$boot/initrd" -device 'virtio-net-pci,netdev=net' -display none -no-reboot)
+  -initrd "$boot/initrd" -display none -no-reboot)
 
 prepare() {
   local version unpacked
-  [ ! "$boot/initrd" -nt "$here/vm-boot.sh" ] || return 0
+  if [ "$boot/initrd" -nt "$here/vm-boot.sh" ] && [ "$boot/initrd" -nt "$here/vm.sh" ]; then return; fi
   unpacked=$(mktemp -d)
   # shellcheck disable=SC2064
   trap "rm -rf '$unpacked'" EXIT
@@ -73,6 +73,7 @@ start() { # NODE-DIRECTORY NAME
     -append "$kernel_options fulcrum.start=$here/vm-node.sh fulcrum.node=$1 fulcrum.name=$2" \
     -chardev "socket,id=files,path=$files" -device vhost-user-fs-pci,chardev=files,tag=root \
     -netdev "tap,id=net,ifname=to-$2,script=no,downscript=no" \
+    -device "virtio-net-pci,netdev=net,mac=52:54:00:00:00:$(printf %02x "${2#n}")" \
     -serial "file:$1/console.log" >"$1/machine.log" 2>&1 </dev/null &
   echo "$! $server"
 }
@@ -95,7 +96,8 @@ debian() { # LAB-DIRECTORY ADDRESS
   exec nsenter --target "$bridge" --net qemu-system-x86_64 "${emulation[@]}" \
     -append "$kernel_options fulcrum.disk systemd.wants=systemd-networkd.service" \
     -drive "file=$work/disk,format=raw,if=virtio,cache=unsafe" \
-    -netdev tap,id=net,ifname=to-vm,script=no,downscript=no -serial "file:$work/console.log"
+    -netdev tap,id=net,ifname=to-vm,script=no,downscript=no -device virtio-net-pci,netdev=net \
+    -serial "file:$work/console.log"
 }
 
 case ${1:-} in

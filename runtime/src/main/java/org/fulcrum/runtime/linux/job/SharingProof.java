@@ -8,6 +8,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
 import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 
 import java.nio.ByteBuffer;
@@ -58,12 +59,16 @@ public final class SharingProof {
         return !isMountPoint && isSharedDirectory(directory) || showsLock(path, 0);
     }
 
-    /** NFS and FUSE do not send the locks of directories to the server, so a new file must prove such a directory. */
+    /**
+     * NFS and FUSE do not send the locks of directories to the server, so a new file must prove such a directory. That
+     * file is open for writing. Otherwise, NFS 4 delegates it to each client, which then keeps its locks to itself.
+     */
     public boolean isSharedDirectory(String path) {
         return directories.computeIfAbsent(
                 path,
                 _ -> showsLock(path, 0)
-                        || showsLock(path + "/.fulcrum-" + Long.toHexString(RANDOM.nextLong()), O_CREAT | O_EXCL));
+                        || showsLock(
+                                path + "/.fulcrum-" + Long.toHexString(RANDOM.nextLong()), O_CREAT | O_EXCL | O_RDWR));
     }
 
     private boolean showsLock(String path, int creation) {
