@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.Objects;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.testing.SecondTier;
@@ -77,6 +80,30 @@ class ConfinedJobsTest {
             assertTrue(errors.contains(cause), errors);
             job.finish().requireSuccess();
             assertEquals("n1", job.text("out"));
+        }
+    }
+
+    @Test
+    void jobWithADeviceFilterStays() throws IOException {
+        try (ScriptJob job = new ScriptJob(lab, "echo $$ >pid; " + ScriptJob.PAUSE + "hostname");
+                InputStream script = Objects.requireNonNull(getClass().getResourceAsStream("device_filter.py"))) {
+            String program = new String(script.readAllBytes(), StandardCharsets.UTF_8);
+            String errors = lab.exec(
+                            "n1",
+                            "python3",
+                            "-c",
+                            program,
+                            job.text("pid"),
+                            "fulcrum",
+                            "migrate",
+                            "--job",
+                            job.id(),
+                            "n2")
+                    .errors();
+            assertTrue(errors.contains("cannot apply the device filter"), errors);
+            job.moveTo("n2");
+            job.finish().requireSuccess();
+            assertEquals("n2", job.text("out"));
         }
     }
 

@@ -49,7 +49,7 @@ class JobMoveTest {
             job.moveTo("n2");
             job.moveTo("n3");
             assertEquals("3\nn3\n", job.finish().text(), () -> job.text("out"));
-            assertEquals("13 checks on n3", job.text("out"));
+            assertEquals("16 checks on n3", job.text("out"));
         }
     }
 
@@ -59,13 +59,14 @@ class JobMoveTest {
         try (ScriptJob job = new ScriptJob(lab, "/usr/bin/python3 holdings.py")) {
             List.of("n2", "n1", "n2", "n1").forEach(job::moveTo);
             assertEquals(3, job.finish().status(), () -> job.text("out"));
-            assertEquals("13 checks on n1", job.text("out"));
+            assertEquals("16 checks on n1", job.text("out"));
             for (String node : List.of("n1", "n2")) {
                 Supplier<String> rest = () -> lab.exec(
                                 node,
                                 "sh",
                                 "-c",
-                                "pgrep -l 'fulcrum-(keeper|stub)'; ls /tmp /dev/shm | grep " + job.id())
+                                "pgrep -l 'fulcrum-(keeper|stub)'; ipcs -m | grep nobody; ls /tmp /dev/shm | grep "
+                                        + job.id())
                         .text();
                 Waits.until(
                         node + " has nothing of the job",
@@ -161,12 +162,36 @@ class JobMoveTest {
     }
 
     @SecondTier
+    @Test
+    void systemVObjectsOfAnotherJobStopOnlyThatJob() throws IOException {
+        String owner = "perl -e '$m = shmget(0, 9, 0600); $s = semget(0, 1, 0600); semop($s, pack(q(s3), 0, 1, 0));"
+                + " open F, q(>id); print F $m; close F; system(q(" + ScriptJob.PAUSE
+                + ")); shmctl($m, 0, 0); semctl($s, 0, 0, 0)'";
+        try (ScriptJob unrelated = new ScriptJob(lab, ScriptJob.PAUSE + "hostname");
+                ScriptJob first = new ScriptJob(lab, owner);
+                ScriptJob reader = new ScriptJob(
+                        lab,
+                        "perl -e 'shmread(" + first.text("id") + ", $_, 0, 1); system(q(" + ScriptJob.PAUSE + "))'")) {
+            String ofFirst = first.migrate("n2").errors();
+            assertTrue(ofFirst.contains("System V semaphore set"), ofFirst);
+            String ofReader = reader.migrate("n2").errors();
+            assertTrue(ofReader.contains("outside the job owns or uses System V segment"), ofReader);
+            unrelated.moveTo("n2");
+            for (ScriptJob job : List.of(unrelated, reader, first)) {
+                job.finish().requireSuccess();
+            }
+            assertEquals("n2", unrelated.text("out"));
+        }
+    }
+
+    @SecondTier
     @ParameterizedTest
     @CsvSource(delimiter = '#', textBlock = """
             unshare --user --map-current-user $JOB     # true                          # namespaces
             flock lock $JOB                            # true                          # has a lock that a process outside
             exec 7>shared; $JOB                        # true                          # descriptor 7
             $JOB                                       # exec 7>/dev/udp/127.0.0.1/9   # neither a Unix socket
+            $JOB                                       # q=$(ipcmk -Q); trap "ipcrm -q ${q/*:}" EXIT # message queue
             $JOB                                       # exec 7>secret; chmod 0 secret # permission denied
             """)
     void jobThatCannotMoveContinuesAtHome(String call, String preparation, String cause) throws IOException {

@@ -1,7 +1,5 @@
 package org.fulcrum.lab.job;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,26 +50,6 @@ class JobsOnGlusterTest {
             end-volume
             """;
 
-    /** Overwrites, appends and reads back, through descriptors that stay open and through new ones. */
-    private static final String SCRIPT = """
-            exec /usr/bin/python3 -c "
-            import fcntl, os, pathlib, socket, time
-            control = os.getcwd(); os.chdir('/mnt'); os.mkdir('below')
-            kept = os.open('kept', os.O_RDWR | os.O_CREAT); log = os.open('log', os.O_RDWR | os.O_CREAT | os.O_APPEND)
-            fcntl.lockf(kept, fcntl.LOCK_EX)
-            closed = pathlib.Path('below/closed'); history = b''
-            def verify():
-                assert os.pread(kept, 99, 0) == history[-3:] and os.pread(log, 999, 0) == history, 'open'
-                assert closed.stat().st_size == len(history) and closed.read_bytes() == history, 'closed'
-            for visit in range(9):
-                home = socket.gethostname(); line = (home + str(visit)).encode(); history += line
-                os.pwrite(kept, line, 0); os.write(log, line); closed.write_bytes(history); verify()
-                open(control + '/ready' + str(visit or ''), 'w').close()
-                while socket.gethostname() == home: time.sleep(0.005)
-                verify()
-            print(history.decode())"
-            """;
-
     @Test
     void jobReadsWhatItHasWrittenOnTheOtherNode() throws IOException {
         try (Lab lab = Lab.up("t-job-gluster", 3)) {
@@ -82,14 +60,7 @@ class JobsOnGlusterTest {
                 start(lab, node, CLIENT, "glusterfs --attribute-timeout=60 --entry-timeout=60 /mnt");
             }
             lab.exec("n1", "chmod", "777", "/mnt").requireSuccess();
-            try (ScriptJob job = new ScriptJob(lab, SCRIPT)) {
-                for (int visit = 0; visit < 9; visit++) {
-                    job.await(visit == 0 ? "ready" : "ready" + visit);
-                    job.moveTo(visit % 2 == 0 ? "n2" : "n1");
-                }
-                assertEquals(0, job.finish().status(), () -> job.text("out"));
-                assertEquals("n10n21n12n23n14n25n16n27n18", job.text("out"));
-            }
+            SharedFilesJob.assertRightResults(lab, 9);
         }
     }
 

@@ -66,7 +66,9 @@ final class ScriptJob implements AutoCloseable {
                 "-c",
                 "exec </dev/null; " + call);
         await("ready");
-        id = listed("n1", "name", name).orElseThrow().get("id").getAsString();
+        Waits.until(
+                "n3 lists the job", TIMEOUT, () -> listed("n3", "name", name).isPresent());
+        id = listed("n3", "name", name).orElseThrow().get("id").getAsString();
     }
 
     String id() {

@@ -99,6 +99,53 @@ def shared_memory_and_offset():
 
 
 @check
+def system_v_segments():
+    def attach(segment):
+        return (ctypes.c_char * 10_000).from_address(libc.shmat(segment, None, 0))
+
+    def listed():
+        rows = [line.split() for line in open('/proc/sysvipc/shm')][1:]
+        return {int(row[1]): (row[0], row[2], row[3], row[6]) for row in rows if int(row[1]) in (removed, named)}
+
+    libc.shmat.restype = ctypes.c_void_p
+    removed, named = libc.shmget(0, 10_000, 0o640), libc.shmget(os.getpid(), 10_000, 0o3600)
+    memory, detached = attach(removed), attach(named)
+    memory[9_999], detached[5] = b'a', b'n'
+    libc.shmdt(detached)
+    libc.shmctl(removed, 0, None)
+
+    def child():
+        await_file('segments')
+        memory[9_999] = memory[9_999].upper()
+
+    pid = fork(child)
+    before = listed()
+    yield
+    same(before, listed())
+    open('segments', 'w').close()
+    same(0, status(pid))
+    same((b'A', b'A', b'n'), (memory[9_999], attach(removed)[9_999], attach(libc.shmget(os.getpid(), 0, 0))[5]))
+    same((0, 0), (libc.shmdt(memory), libc.shmctl(named, 0, None)))
+
+
+@check
+def own_files_in_proc():
+    value = ctypes.create_string_buffer(b'old')
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])  # the thread must not take the signal of another check
+    thread = threading.Thread(target=threading.Event().wait, daemon=True)
+    thread.start()
+    memory = os.open('/proc/self/mem', os.O_RDWR)
+    stat = os.open(f'/proc/self/task/{thread.native_id}/stat', os.O_RDONLY)
+    mounts, poll = open('/proc/self/mountinfo'), select.epoll()
+    poll.register(mounts, select.EPOLLIN)
+    os.lseek(memory, ctypes.addressof(value), os.SEEK_SET)
+    yield
+    os.write(memory, b'new')
+    same((b'new', thread.native_id), (value.value, int(os.read(stat, 99).split()[0])))
+    same([mounts.fileno()], [fd for fd, _ in poll.poll(0)])
+
+
+@check
 def files_without_names():
     deleted = tempfile.TemporaryFile(dir='.', buffering=0)
     deleted.write(b'gone')
@@ -157,6 +204,19 @@ def unix_sockets():
 @check
 def tcp_sockets():
     return connections(socket.AF_INET, ('127.0.0.1', 0))
+
+
+@check
+def port_on_an_address_of_the_node():
+    def own_address():
+        return subprocess.check_output(['hostname', '-I'], text=True).split()[0]
+
+    listener = socket.create_server((own_address(), 0))
+    port = listener.getsockname()[1]
+    yield
+    same((own_address(), port), listener.getsockname())
+    with socket.create_connection((own_address(), port)):
+        listener.accept()
 
 
 @check

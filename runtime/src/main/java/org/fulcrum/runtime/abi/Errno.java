@@ -75,6 +75,9 @@ public final class Errno {
     /** The socket is already connected. */
     public static final int EISCONN = 106;
 
+    /** The address does not belong to this machine. */
+    public static final int EADDRNOTAVAIL = 99;
+
     /** Timed out. */
     public static final int ETIMEDOUT = 110;
 
@@ -113,12 +116,13 @@ public final class Errno {
             Map.entry(ENOSYS, "no such system call (ENOSYS)"),
             Map.entry(EOPNOTSUPP, "not supported (EOPNOTSUPP)"),
             Map.entry(98, "address in use (EADDRINUSE)"),
-            Map.entry(99, "address not available (EADDRNOTAVAIL)"),
+            Map.entry(EADDRNOTAVAIL, "address not available (EADDRNOTAVAIL)"),
             Map.entry(101, "network unreachable (ENETUNREACH)"),
             Map.entry(104, "connection reset (ECONNRESET)"),
             Map.entry(ETIMEDOUT, "timed out (ETIMEDOUT)"),
             Map.entry(111, "connection refused (ECONNREFUSED)"),
-            Map.entry(113, "no route to host (EHOSTUNREACH)"));
+            Map.entry(113, "no route to host (EHOSTUNREACH)"),
+            Map.entry(116, "the file server no longer has the file (ESTALE)"));
 
     private Errno() {}
 

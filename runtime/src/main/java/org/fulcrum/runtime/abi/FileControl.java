@@ -30,6 +30,9 @@ public final class FileControl {
     public static final int SPLICE_F_NONBLOCK = 2;
     public static final int F_WRLCK = 1;
     public static final int F_UNLCK = 2;
+    /** Finds a lock that conflicts with a lock of the process. */
+    public static final int F_GETLK = 5;
+
     public static final int F_SETLK = 6;
     public static final int F_OFD_GETLK = 36;
     public static final int F_OFD_SETLK = 37;

@@ -79,6 +79,15 @@ public final class Nr {
     /** madvise(2). */
     public static final int MADVISE = 28;
 
+    /** shmget(2). */
+    public static final int SHMGET = 29;
+
+    /** shmat(2). */
+    public static final int SHMAT = 30;
+
+    /** shmctl(2). */
+    public static final int SHMCTL = 31;
+
     /** dup(2). */
     public static final int DUP = 32;
 
@@ -165,6 +174,9 @@ public final class Nr {
 
     /** semop(2). */
     public static final int SEMOP = 65;
+
+    /** shmdt(2). */
+    public static final int SHMDT = 67;
 
     /** msgsnd(2). */
     public static final int MSGSND = 69;
@@ -501,6 +513,9 @@ public final class Nr {
 
     /** seccomp(2). */
     public static final int SECCOMP = 317;
+
+    /** bpf(2). */
+    public static final int BPF = 321;
 
     /** execveat(2). */
     public static final int EXECVEAT = 322;

@@ -105,6 +105,11 @@ public record Vma(
         return shared && path.startsWith("/dev/shm/sem.") && deleted();
     }
 
+    /** Returns whether this is System V shared memory. Its inode is the id of the segment. */
+    public boolean systemV() {
+        return shared && path.startsWith("/SYSV") && deleted();
+    }
+
     /** Returns whether this is memory of memfd_create(2). */
     public boolean memfd() {
         return path.startsWith("/memfd:");

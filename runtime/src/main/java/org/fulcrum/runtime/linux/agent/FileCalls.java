@@ -55,8 +55,17 @@ public final class FileCalls {
 
     /** Returns whether a descriptor of the runtime is a file on NFS. */
     public static boolean isOnNfs(int fd) {
+        return isOn(fd, NFS_MAGIC);
+    }
+
+    /** Returns whether a descriptor of the runtime is a file on FUSE. */
+    public static boolean isOnFuse(int fd) {
+        return isOn(fd, FUSE_MAGIC);
+    }
+
+    private static boolean isOn(int fd, long magic) {
         ByteBuffer system = struct(STATFS_BYTES);
-        return RUNTIME.call(Nr.FSTATFS, fd, system) == 0 && system.getLong(0) == NFS_MAGIC;
+        return RUNTIME.call(Nr.FSTATFS, fd, system) == 0 && system.getLong(0) == magic;
     }
 
     /** Returns whether a path is on NFS or FUSE, whose clients may show what another node has already changed. */

@@ -57,6 +57,11 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
         return user;
     }
 
+    /** Returns the pid of the agent in the runtime's namespace. */
+    public int localPid() {
+        return agent.localPid();
+    }
+
     @Override
     public long call(int nr, Object... arguments) {
         return agent.call(nr, arguments);

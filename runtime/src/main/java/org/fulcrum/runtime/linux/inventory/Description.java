@@ -9,6 +9,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -75,7 +76,7 @@ final class Description {
         /** Returns a number of fdinfo; 0 if there is none. */
         long info(String key, int radix) {
             return info(key).stream()
-                    .mapToLong(words -> Long.parseUnsignedLong(words.getFirst(), radix))
+                    .mapToLong(words -> new BigInteger(words.getFirst(), radix).longValue())
                     .findFirst()
                     .orElse(0);
         }

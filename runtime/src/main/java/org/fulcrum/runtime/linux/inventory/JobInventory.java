@@ -20,6 +20,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.platform.job.FamilyPlan;
 import org.fulcrum.runtime.platform.job.Kinship;
 import org.fulcrum.runtime.platform.job.MemberFiles;
@@ -48,6 +49,7 @@ public final class JobInventory implements AutoCloseable {
     private final Map<Integer, MemberFiles> memberFiles = new HashMap<>();
     private final List<OpenFile> openFiles = new ArrayList<>();
     private List<UsedFile> files = List.of();
+    private List<Vma> attachments = List.of();
 
     private interface Reading {
         void of(int pid) throws IOException;
@@ -99,6 +101,7 @@ public final class JobInventory implements AutoCloseable {
                                 states.watchesOf(pid),
                                 states.locksOf(pid))));
         files = used.all();
+        attachments = used.attachments();
     }
 
     private void checkNameInContainer(Description file) {
@@ -205,6 +208,14 @@ public final class JobInventory implements AutoCloseable {
 
     public List<OpenFile> openFiles() {
         return openFiles;
+    }
+
+    /** Returns the length of each mapping of a System V segment. */
+    List<Long> attachmentsOf(int segmentId) {
+        return attachments.stream()
+                .filter(v -> v.inode() == segmentId)
+                .map(Vma::length)
+                .toList();
     }
 
     /** Returns the files of a living process. */

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux.inventory;
 import static org.fulcrum.runtime.abi.FileControl.KCMP_EPOLL_TFD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
 import static org.fulcrum.runtime.abi.OpenFlags.O_ASYNC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.inventory.Description.Holder;
@@ -30,10 +32,12 @@ import org.fulcrum.runtime.platform.job.OpenFile;
 /** Reads what is behind the open file descriptions of a job. */
 final class OpenFileStates {
     private static final int ITIMERSPEC_BYTES = 32;
+    private static final Pattern PROCESS_FILE = Pattern.compile("/proc/[0-9]+(/[^ ]+)?");
     private static final Set<String> PLAIN_DEVICES =
             Set.of("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom");
 
     private final JobScope scope;
+    private final List<Description> all;
     private final Outsiders outsiders;
     private final UsedFiles files;
     private final JobFindings findings;
@@ -42,6 +46,7 @@ final class OpenFileStates {
     private final SocketStates sockets;
     private final Map<Integer, List<MemberFiles.Watch>> watchesByPid = new HashMap<>();
     private final Map<Integer, List<FileLock>> locksByPid = new HashMap<>();
+    private final Map<Long, Boolean> isFuseByDevice = new HashMap<>();
 
     OpenFileStates(
             JobScope scope,
@@ -52,6 +57,7 @@ final class OpenFileStates {
             JobFindings findings) {
         this.streams = streams;
         this.scope = scope;
+        this.all = all;
         this.outsiders = outsiders;
         this.files = files;
         this.findings = findings;
@@ -96,7 +102,10 @@ final class OpenFileStates {
             return eventFile(file);
         }
         return switch (file.status().type()) {
-            case S_IFREG, S_IFDIR -> regular(file);
+            case S_IFREG, S_IFDIR ->
+                PROCESS_FILE.matcher(file.link()).matches()
+                        ? new OpenFile.ProcessFile(file.link(), file.first().info("pos", 10))
+                        : regular(file);
             case S_IFIFO -> pipe(file);
             case S_IFSOCK -> sockets.read(file);
             default -> device(file);
@@ -125,7 +134,7 @@ final class OpenFileStates {
     }
 
     private OpenFile.Content regular(Description file) throws Unmovable {
-        boolean isLocked = readLocks(file);
+        boolean isLocked = readLocks(file) || readFuseLocks(file);
         boolean appends = (file.flags() & O_APPEND) != 0;
         boolean hasOtherWriter = outsiders.writes(file.fd());
         boolean conflicts = appends
@@ -175,6 +184,26 @@ final class OpenFileStates {
             }
         }
         return any;
+    }
+
+    /** Returns whether there are any. */
+    private boolean readFuseLocks(Description file) throws Unmovable {
+        boolean mayHaveLocks = file.status().type() == S_IFREG
+                && (file.flags() & O_PATH) == 0
+                && isFuseByDevice.computeIfAbsent(file.status().device(), _ -> FileCalls.isOnFuse(file.fd()));
+        if (!mayHaveLocks) {
+            return false;
+        }
+        List<Description> alike = all.stream()
+                .filter(other -> (other.flags() & O_PATH) == 0
+                        && other.status().key().equals(file.status().key()))
+                .toList();
+        List<FuseLocks.Held> locks = new FuseLocks(alike).heldThrough(file);
+        if (!locks.isEmpty() && outsiders.shares(file)) {
+            throw new Unmovable(Obstacle.DESCRIPTOR, "has a lock that a process outside the job shares");
+        }
+        locks.forEach(held -> locksOf(held.pid()).add(held.lock()));
+        return !locks.isEmpty();
     }
 
     private OpenFile.Content eventFile(Description file) throws Unmovable {

@@ -36,6 +36,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -149,15 +150,13 @@ final class SocketStates {
         }
         if (state.state() == TCP_LISTEN || state.state() == TCP_CLOSE) {
             byte[] address = SocketState.address(socket.fd(), Nr.GETSOCKNAME);
-            if (address.length > 0 && SocketState.host(address).isAnyLocalAddress()) {
+            if (address.length > 0 && !SocketState.host(address).isLoopbackAddress()) {
+                InetAddress host = SocketState.host(address);
                 findings.warn(
                         Obstacle.DESCRIPTOR,
                         socket.first().pid(),
-                        "a port is open on all addresses; later connections need the address of the new home");
-            } else if (address.length > 0 && !SocketState.host(address).isLoopbackAddress()) {
-                throw new Unmovable(
-                        Obstacle.DESCRIPTOR,
-                        "is bound to " + SocketState.host(address).getHostAddress() + ", an address of this node");
+                        "a port is open on " + (host.isAnyLocalAddress() ? "all addresses" : host.getHostAddress())
+                                + "; later connections need the address of the new home");
             }
             return unconnected(socket, state);
         }

@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_PATH_CLOEXEC;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ final class UsedFiles {
     private final JobFindings findings;
     private final Map<String, UsedFile> byKey = new LinkedHashMap<>();
     private final Map<String, UsedFile> byMapping = new HashMap<>();
+    private final List<Vma> attachments = new ArrayList<>();
 
     UsedFiles(DescriptorPool pool, Outsiders outsiders, Containers containers, JobFindings findings) {
         this.containers = containers;
@@ -40,6 +42,11 @@ final class UsedFiles {
 
     List<UsedFile> all() {
         return List.copyOf(byKey.values());
+    }
+
+    /** Returns the mappings of System V segments that {@link #mappedBy} has found. */
+    List<Vma> attachments() {
+        return attachments;
     }
 
     /** Returns the file behind a descriptor of the runtime, which must stay open. */
@@ -63,7 +70,9 @@ final class UsedFiles {
         for (Vma v : ProcFs.mappings(pid)) {
             Optional<String> obstacle = obstacle(v);
             obstacle.ifPresent(text -> findings.block(Obstacle.MAPPING, pid, text));
-            if (obstacle.isEmpty() && v.inode() != 0 && !v.path().equals("/dev/zero")) {
+            if (v.systemV()) {
+                attachments.add(v);
+            } else if (obstacle.isEmpty() && v.inode() != 0 && !v.path().equals("/dev/zero")) {
                 String key = v.device() + " " + v.inode();
                 String link = "map_files/" + Long.toHexString(v.start()) + "-" + Long.toHexString(v.end());
                 UsedFile file = byMapping.computeIfAbsent(key, _ -> ofLink(pid, link));
@@ -96,7 +105,7 @@ final class UsedFiles {
             return Optional.of("io_uring cannot move; start Julia and Node.js with UV_USE_IO_URING=0");
         }
         boolean isDevice = path.startsWith("/dev/") && !path.startsWith("/dev/shm/") && !path.startsWith("/dev/zero");
-        boolean isOfKernel = Stream.of("/SYSV", "/anon_hugepage", "/[aio]", "/secretmem", "anon_inode:", "socket:")
+        boolean isOfKernel = Stream.of("/anon_hugepage", "/[aio]", "/secretmem", "anon_inode:", "socket:")
                 .anyMatch(path::startsWith);
         return isDevice || isOfKernel
                 ? Optional.of("the mapping of " + path + " cannot move; wait until the job has removed it")

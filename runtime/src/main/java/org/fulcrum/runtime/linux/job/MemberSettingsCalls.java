@@ -125,8 +125,8 @@ final class MemberSettingsCalls {
         }
     }
 
-    /** Applies the other settings. The process must have all its threads, mappings and descriptors. */
-    static void complete(TracedProcess process, MemberSettings settings, JobUser user) {
+    /** Applies the rights and the settings of each thread. The process must have all its threads and mappings. */
+    static void completeThreads(TracedProcess process, MemberSettings settings, JobUser user) {
         for (MemberSettings.OfThread thread : settings.threads()) {
             SystemCalls calls = SystemCalls.in(process, thread.tid());
             byte[] sets = user.uid() == 0 ? capabilitiesOf(process.hostTid(thread.tid())) : new byte[CAPABILITY_BYTES];
@@ -141,6 +141,11 @@ final class MemberSettingsCalls {
             calls.require("PR_SET_PDEATHSIG", Nr.PRCTL, PR_SET_PDEATHSIG, thread.parentDeathSignal());
             calls.call(Nr.PERSONALITY, settings.personality());
         }
+        process.callOrThrow(process.leader(), "prctl", Nr.PRCTL, PR_SET_DUMPABLE, settings.dumpable() ? 1 : 0);
+    }
+
+    /** Applies the other settings. The process must have all its descriptors, which may lie above its limit. */
+    static void complete(TracedProcess process, MemberSettings settings) {
         Injection.Payload payload = process.injection().new Payload();
         List<Injection.Step> steps = new ArrayList<>();
         List<Long> own = ResourceLimits.all(process.pid());
@@ -150,7 +155,6 @@ final class MemberSettingsCalls {
             steps.add(Injection.Step.of("setrlimit", Nr.SETRLIMIT, i / 2, payload.add(limit)));
         }
         steps.add(Injection.Step.of("prctl", Nr.PRCTL, PR_SET_CHILD_SUBREAPER, settings.reapsOrphans() ? 1 : 0));
-        steps.add(Injection.Step.of("prctl", Nr.PRCTL, PR_SET_DUMPABLE, settings.dumpable() ? 1 : 0));
         steps.add(Injection.Step.of("setitimer", Nr.SETITIMER, 0, payload.add(settings.realTimer()), 0));
         steps.add(Injection.Step.tolerant("prctl", Nr.PRCTL, PR_TIMER_CREATE_RESTORE_IDS, 0));
         payload.write();

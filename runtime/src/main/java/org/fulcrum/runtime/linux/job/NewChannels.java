@@ -14,6 +14,8 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.PollEvents.POLLOUT;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEADDR;
@@ -31,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -45,6 +48,7 @@ import org.fulcrum.runtime.platform.job.OpenFile;
  */
 final class NewChannels {
     private static final int ADDRESS_BYTES = 28;
+    private static final int PORT = 2;
     private static final int FILL_TIMEOUT_MILLIS = 500;
 
     private final UserAgent agent;
@@ -168,16 +172,31 @@ final class NewChannels {
         if (address.length > 0) {
             String name = socket.kind().domain() == AF_UNIX
                     ? "a Unix socket"
-                    : "port " + (int) ByteBuffer.wrap(address).getChar(2);
+                    : "port " + (int) ByteBuffer.wrap(address).getChar(PORT);
             // Without this option, the closed connections of an earlier stay would block the port for a minute.
             Descriptors.setOption(copy, SOL_SOCKET, SO_REUSEADDR, 1);
-            agent.require("binding " + name, Nr.BIND, fd, address, address.length);
+            long result = agent.call(Nr.BIND, fd, address, address.length);
+            if (result == -Errno.EADDRNOTAVAIL) {
+                result = agent.call(Nr.BIND, fd, ownAddressTowards(socket), address.length);
+            }
+            Kernel.check(result, "binding " + name);
         }
         if (socket.backlog() >= 0) {
             agent.require("listening on a socket", Nr.LISTEN, fd, socket.backlog());
         }
         agent.call(Nr.CLOSE, fd);
         return copy;
+    }
+
+    /** Returns a socket's port with the address from which this node reaches the old address. Sends no packet. */
+    private ByteBuffer ownAddressTowards(OpenFile.Unconnected socket) {
+        String action = "finding this node's address in the network of a port";
+        byte[] old = socket.address();
+        ByteBuffer own = struct(old.length);
+        int probe = pool.add(RUNTIME.require(action, Nr.SOCKET, socket.kind().domain(), SOCK_DGRAM | SOCK_CLOEXEC));
+        RUNTIME.require(action, Nr.CONNECT, probe, old, old.length);
+        RUNTIME.require(action, Nr.GETSOCKNAME, probe, own, ints(old.length));
+        return own.put(PORT, old, PORT, Short.BYTES);
     }
 
     private static void setOptions(int fd, OpenFile.SocketKind kind) {

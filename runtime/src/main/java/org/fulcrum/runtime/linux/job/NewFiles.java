@@ -40,12 +40,14 @@ import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.job.Container;
+import org.fulcrum.runtime.platform.job.FamilyPlan;
 import org.fulcrum.runtime.platform.job.JobFile;
 import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.MemberFiles;
 import org.fulcrum.runtime.platform.job.OpenFile;
 import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
+import org.fulcrum.runtime.platform.job.Segment;
 
 /**
  * Creates and opens the files of a job at its new home, as the job's user. The methods return descriptors of the
@@ -84,7 +86,10 @@ public final class NewFiles implements AutoCloseable {
         }
     }
 
-    /** Creates everything. The contents of scratch files come first, then those of copies, then those of containers. */
+    /**
+     * Creates everything. The contents of scratch files come first, then those of copies, then those of containers,
+     * then those of segments.
+     */
     public void create(NewFamily family, ScratchWriter.Contents contents) throws IOException {
         ScratchWriter scratch = new ScratchWriter(agent);
         for (ScratchEntry entry : image.scratch()) {
@@ -95,6 +100,9 @@ public final class NewFiles implements AutoCloseable {
         }
         for (Container container : image.containers()) {
             enter(family, container, contents);
+        }
+        for (Segment segment : image.segments()) {
+            new SegmentCalls(agent).create(family.agent(FamilyPlan.KEEPER), segment, contents);
         }
         // Listeners come first, so that no new connection takes one of their ports.
         Map<Integer, Integer> byIndex = new TreeMap<>();
@@ -214,7 +222,7 @@ public final class NewFiles implements AutoCloseable {
                 yield fd;
             }
             case OpenFile.EventPoll _ -> createBy(Nr.EPOLL_CREATE1, 0);
-            case OpenFile.Freed _, OpenFile.Relayed _ -> -1;
+            case OpenFile.Freed _, OpenFile.Relayed _, OpenFile.ProcessFile _ -> -1;
         };
     }
 
@@ -236,9 +244,14 @@ public final class NewFiles implements AutoCloseable {
         return directory(image.first().files().directory());
     }
 
+    /** Returns the description behind a descriptor of the job. */
+    OpenFile describe(MemberFiles.Descriptor descriptor) {
+        return image.openFiles().get(descriptor.openFile());
+    }
+
     /** Returns the open file for a descriptor of the job. */
     int openFile(MemberFiles.Descriptor descriptor) {
-        OpenFile file = image.openFiles().get(descriptor.openFile());
+        OpenFile file = describe(descriptor);
         boolean isInput = file.isInput(descriptor.number());
         return switch (file.content()) {
             case OpenFile.Relayed(String input, String output) -> {
@@ -271,8 +284,9 @@ public final class NewFiles implements AutoCloseable {
         return mappedFiles;
     }
 
-    /** Must follow the last process, because seals can forbid new mappings. */
+    /** Must follow the last process, because seals and permissions can forbid new mappings. */
     public void seal() {
+        image.segments().forEach(new SegmentCalls(agent)::finish);
         for (int i = 0; i < files.size(); i++) {
             if (image.files().get(i) instanceof JobFile.Memory memory && memory.seals() > 0) {
                 Kernel.call(Nr.FCNTL, pool.add(agent.tryReopen(files.get(i), O_RDWR)), F_ADD_SEALS, memory.seals());

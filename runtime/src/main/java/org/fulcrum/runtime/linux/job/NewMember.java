@@ -1,23 +1,11 @@
 package org.fulcrum.runtime.linux.job;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
-import static org.fulcrum.runtime.abi.PollEvents.EPOLL_CTL_ADD;
-import static org.fulcrum.runtime.abi.SocketFlags.MSG_CMSG_CLOEXEC;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
-
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.memory.FileViews;
 import org.fulcrum.runtime.linux.memory.HugePages;
 import org.fulcrum.runtime.linux.memory.MemoryLayout;
@@ -33,19 +21,17 @@ import org.fulcrum.runtime.linux.state.ThreadTimers;
 import org.fulcrum.runtime.linux.state.UsageHooks;
 import org.fulcrum.runtime.linux.state.UsageReader;
 import org.fulcrum.runtime.linux.sys.Clocks;
-import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.trace.BreakpointGuard;
 import org.fulcrum.runtime.linux.trace.HomeVdso;
 import org.fulcrum.runtime.linux.trace.Ptrace;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
 import org.fulcrum.runtime.linux.trace.Tracer;
 import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.JobUser;
-import org.fulcrum.runtime.platform.job.MemberFiles;
 
 /** Turns an agent into a process of the job. The process dies with its tracer until it is complete. */
 public final class NewMember implements AutoCloseable {
@@ -106,6 +92,7 @@ public final class NewMember implements AutoCloseable {
             }
             ThreadRebuild.unregisterSequence(process, process.leader());
             layout.createMappings(Optional.of(files.mappedFiles()), new FileViews(process, List.of(), List.of()));
+            image.mappings().stream().filter(Vma::systemV).forEach(v -> SegmentCalls.attach(process, v));
             process.forgetVdso();
         });
         PageTransferRunner.receive(tracer, process, pages, () -> PageRound.read(pages), layout, _ -> {});
@@ -123,7 +110,8 @@ public final class NewMember implements AutoCloseable {
                     process.descriptors().give(files.executable(member.files().executable()));
             layout.finish(executable);
             process.descriptors().close(executable);
-            installDescriptors();
+            NewDescriptors descriptors = new NewDescriptors(process, member.files(), files);
+            descriptors.receive();
             ProcessImage sent = captured.image();
             UsageHooks hooks = new UsageHooks(
                     process, CLibrary.of(sent.mappings(), sent.memoryMap().getFirst()));
@@ -145,65 +133,13 @@ public final class NewMember implements AutoCloseable {
             hooks.add(captured.usage().missingIn(UsageReader.of(process)));
             boolean unusedAny = new SignalRequeue(process).putBack(image);
             ProcessImage resuming = new InterruptedWaits(process).withTimeoutsAfterMove(image);
-            MemberSettingsCalls.complete(process, member.settings(), user);
+            MemberSettingsCalls.completeThreads(process, member.settings(), user);
+            descriptors.complete();
+            MemberSettingsCalls.complete(process, member.settings());
             new SettingsCalls(process).apply(process.leader(), image.settings());
             process.leaveInWaitingLoop();
             return resuming.threadsOnly();
         });
-    }
-
-    /** A received descriptor gets the lowest free number. In ascending order, that number is never one of the job's. */
-    private void installDescriptors() {
-        List<MemberFiles.Descriptor> table = member.files().descriptors();
-        Set<Integer> numbers =
-                table.stream().map(MemberFiles.Descriptor::number).collect(Collectors.toSet());
-        int channel = IntStream.iterate(2, n -> n + 1)
-                .filter(n -> !numbers.contains(n))
-                .findFirst()
-                .orElseThrow();
-        SystemCalls calls = SystemCalls.in(process, process.leader());
-        TraceeDescriptors.Pair pair = process.descriptors().channel();
-        try {
-            renumber(calls, pair.processFd(), channel, 0);
-            long address = process.injection().scratch() + ParasiteLayout.PAYLOAD_AREA;
-            for (MemberFiles.Descriptor descriptor : table) {
-                ByteBuffer message =
-                        ByteBuffer.wrap(Descriptors.message(address, -1)).order(ByteOrder.LITTLE_ENDIAN);
-                Descriptors.send(pair.runtimeFd(), files.openFile(descriptor));
-                calls.require(
-                        "receiving a descriptor",
-                        Nr.RECVMSG,
-                        channel,
-                        message,
-                        descriptor.closesOnExec() ? MSG_CMSG_CLOEXEC : 0);
-                renumber(
-                        calls,
-                        message.getInt(Descriptors.MESSAGE_DESCRIPTOR),
-                        descriptor.number(),
-                        descriptor.closesOnExec() ? O_CLOEXEC : 0);
-            }
-            calls.call(Nr.CLOSE, channel);
-        } finally {
-            Descriptors.close(pair.runtimeFd());
-        }
-        for (MemberFiles.Watch watch : member.files().watches()) {
-            ByteBuffer event =
-                    struct(Integer.BYTES + Long.BYTES).putInt(watch.events()).putLong(watch.data());
-            calls.require(
-                    "watching descriptor " + watch.descriptor() + " with epoll",
-                    Nr.EPOLL_CTL,
-                    watch.epoll(),
-                    EPOLL_CTL_ADD,
-                    watch.descriptor(),
-                    event.clear());
-        }
-    }
-
-    private static void renumber(SystemCalls calls, int from, int to, int flags) {
-        if (from != to) {
-            calls.require("creating descriptor " + to, Nr.DUP3, from, to, flags);
-            calls.call(Nr.CLOSE, from);
-        }
     }
 
     @Override

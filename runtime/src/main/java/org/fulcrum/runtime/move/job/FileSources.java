@@ -81,21 +81,25 @@ final class FileSources {
 
     /** A program closes its temporary files and opens them again, so a search of its descriptors would miss them. */
     void checkTemporaryDirectories(Set<Integer> members, JobInventory inventory) {
+        Map<String, Optional<String>> pathsByName = new HashMap<>();
         for (int pid : target.isPresent() ? members : Set.<Integer>of()) {
-            String name = ProcFs.environment(pid).getOrDefault("TMPDIR", "");
-            try (DescriptorPool pool = new DescriptorPool()) {
-                int fd = name.startsWith("/") ? pool.add(agent.tryOpen(name, O_PATH | O_DIRECTORY)) : -1;
-                String path = FileCalls.link(RUNTIME, "/proc/self/fd/" + fd);
-                if (fd >= 0 && !inventory.scope().isScratch(path) && !proof.isSharedDirectory(path)) {
-                    inventory
+            pathsByName
+                    .computeIfAbsent(ProcFs.environment(pid).getOrDefault("TMPDIR", ""), this::resolveDirectory)
+                    .filter(path -> !inventory.scope().isScratch(path) && !proof.isSharedDirectory(path))
+                    .ifPresent(path -> inventory
                             .findings()
                             .block(
                                     Obstacle.LOCAL_FILE,
                                     pid,
                                     "its TMPDIR " + path
-                                            + " exists only on this node; add that disk to run.scratch on all nodes");
-                }
-            }
+                                            + " exists only on this node; add that disk to run.scratch on all nodes"));
+        }
+    }
+
+    private Optional<String> resolveDirectory(String name) {
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int fd = name.startsWith("/") ? pool.add(agent.tryOpen(name, O_PATH | O_DIRECTORY)) : -1;
+            return fd < 0 ? Optional.empty() : Optional.of(FileCalls.link(RUNTIME, "/proc/self/fd/" + fd));
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -19,12 +20,14 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.linux.inventory.CallerStreams;
 import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.job.SegmentCalls;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.platform.job.Relay;
+import org.fulcrum.runtime.platform.job.Segment;
 import org.fulcrum.runtime.wire.Frames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,7 @@ final class JobDeparture {
     private long frozenNanos;
     private long resumedNanos;
     private long pageBytes;
+    private List<Segment> createdSegments = List.of();
 
     JobDeparture(
             JobContext context, Handovers handovers, Job job, String node, JobLink link, JobExamination examination) {
@@ -58,7 +62,7 @@ final class JobDeparture {
         this.examination = examination;
     }
 
-    MoveResult perform() throws IOException, OperatorException {
+    MoveResult perform(Consumer<Reason> warnings) throws IOException, OperatorException {
         long startNanos = System.nanoTime();
         Verdict verdict = examination.verdict(true);
         if (!verdict.possible()) {
@@ -90,14 +94,18 @@ final class JobDeparture {
                             + "; if that machine never returns, use `fulcrum resolve`");
         }
         long endNanos = System.nanoTime();
-        return handover.record().state() == JobHandover.KEPT
-                ? failure
-                : new MoveResult.Moved(new MoveCost(
-                        context.self(),
-                        node,
-                        pageBytes + link.contentBytes(),
-                        (endNanos - startNanos) / 1e6,
-                        ((resumedNanos == 0 ? endNanos : resumedNanos) - frozenNanos) / 1e6));
+        if (handover.record().state() == JobHandover.KEPT) {
+            return failure;
+        }
+        verdict.reasons().stream()
+                .filter(reason -> reason.severity() == Reason.Severity.WARNING)
+                .forEach(warnings);
+        return new MoveResult.Moved(new MoveCost(
+                context.self(),
+                node,
+                pageBytes + link.contentBytes(),
+                (endNanos - startNanos) / 1e6,
+                ((resumedNanos == 0 ? endNanos : resumedNanos) - frozenNanos) / 1e6));
     }
 
     private static MoveResult rolledBack(String cause) {
@@ -165,6 +173,7 @@ final class JobDeparture {
                 }
                 JobSender sender = new JobSender(link, examination.agent(), found, freeze.members());
                 pageBytes = sender.pageBytes();
+                createdSegments = found.systemV().created();
                 blockers = blockers(examination.offer(members, pageBytes + found.fileBytes(true)));
                 if (blockers.isEmpty()) {
                     sender.send(pages, startRelays(handover.record(), found));
@@ -201,6 +210,8 @@ final class JobDeparture {
         JobHandover peer = link.ask(new JobMessage.Report(record.moveId(), record.state()), JobMessage.Report.class)
                 .state();
         resumedNanos = peer.runs() ? System.nanoTime() : 0;
-        JobHandover unusedState = handover.answer(peer);
+        if (handover.answer(peer) == JobHandover.LEFT) {
+            createdSegments.forEach(new SegmentCalls(examination.agent())::remove);
+        }
     }
 }

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.linux.inventory.JobInventory;
 import org.fulcrum.runtime.linux.inventory.JobScope;
 import org.fulcrum.runtime.linux.inventory.MemberChecks;
 import org.fulcrum.runtime.linux.inventory.ScratchListing;
+import org.fulcrum.runtime.linux.inventory.SystemVObjects;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.move.process.ManagedProcess;
@@ -32,6 +33,7 @@ import org.fulcrum.runtime.platform.job.JobUser;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
+import org.fulcrum.runtime.platform.job.Segment;
 
 /** Examines a job and a possible new home, before the freeze and again after it. Used by one thread. */
 final class JobExamination implements AutoCloseable {
@@ -64,6 +66,7 @@ final class JobExamination implements AutoCloseable {
             List<ScratchEntry> scratch,
             List<JobFile> files,
             List<ContainerFiles> containers,
+            SystemVObjects systemV,
             List<Relay> relays)
             implements AutoCloseable {
         List<Reason> reasons() {
@@ -72,7 +75,8 @@ final class JobExamination implements AutoCloseable {
 
         /** Returns the size of the files that must be copied, or of those among them that are memory. */
         long fileBytes(boolean onlyMemory) {
-            return containers.stream()
+            return systemV.segments().stream().mapToLong(Segment::usedBytes).sum()
+                    + containers.stream()
                             .flatMap(container -> container.entries().stream())
                             .mapToLong(ScratchEntry::size)
                             .sum()
@@ -208,10 +212,10 @@ final class JobExamination implements AutoCloseable {
                 containers.add(new ContainerFiles(root, agent.user(), found));
                 containers.getLast().list();
             }
-            NodeTies.checkControlGroups(members, inventory.findings());
-            NodeTies.checkSystemV(agent, job.startedMillis(), inventory.findings());
-            ScratchListing scratch = new ScratchListing(
-                    agent, inventory.files(), job.keeperPid() == 0 ? job.startedMillis() - START_TOLERANCE_MILLIS : 0);
+            NodeTies.checkControlGroups(root, members, inventory.findings());
+            long sinceMillis = job.keeperPid() == 0 ? job.startedMillis() - START_TOLERANCE_MILLIS : 0;
+            SystemVObjects systemV = new SystemVObjects(agent, inventory, members, sinceMillis);
+            ScratchListing scratch = new ScratchListing(agent, inventory.files(), sinceMillis);
             scope.scratchDirectories().forEach(directory -> scratch.add(directory, directory));
             warnOfOlderFiles(scratch.leftBehind(), inventory.findings());
             sources.checkTemporaryDirectories(members, inventory);
@@ -225,6 +229,7 @@ final class JobExamination implements AutoCloseable {
                                     : sources.sourceOf(file, inventory, scratch))
                             .toList(),
                     containers,
+                    systemV,
                     pumps.relays());
         } catch (IOException | RuntimeException e) {
             containers.forEach(ContainerFiles::close);

@@ -130,7 +130,7 @@ final class JobLink implements AutoCloseable {
         try {
             long size = FileStatus.of(fd).size();
             for (PageRun run : SharedPages.contentRuns(fd, 0, size)) {
-                sendRange(fd, run);
+                sendRange(fd, run.start(), run.end());
             }
             send(new JobMessage.FileEnd(size));
         } finally {
@@ -138,12 +138,19 @@ final class JobLink implements AutoCloseable {
         }
     }
 
-    private void sendRange(int fd, PageRun run) throws IOException {
+    /** Sends the content of a file through the job's own descriptor. A search for holes would change its offset. */
+    void sendWithHoles(int fd) throws IOException {
+        long size = FileStatus.of(fd).size();
+        sendRange(fd, 0, size);
+        send(new JobMessage.FileEnd(size));
+    }
+
+    private void sendRange(int fd, long start, long end) throws IOException {
         if (content == null) {
             content = new NativeMemory(FrameHeader.BYTES + CONTENT_BYTES);
         }
-        for (long offset = run.start(); offset < run.end(); ) {
-            long wanted = Math.min(CONTENT_BYTES, run.end() - offset);
+        for (long offset = start; offset < end; ) {
+            long wanted = Math.min(CONTENT_BYTES, end - offset);
             long got = Kernel.check(
                     Kernel.call(Nr.PREAD64, fd, content.at(FrameHeader.BYTES), wanted, offset),
                     "reading a file of the job");

@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 
 /** Moves whole jobs from and to this node. Thread-safe. */
@@ -35,9 +37,10 @@ public interface JobMoves {
     /**
      * Gives a job a new home, and waits for the result. Members that are away come home first.
      *
+     * @param warnings receives the warnings about a job that has moved
      * @throws OperatorException {@code in-doubt} if the job stays frozen until the target answers
      */
-    MoveResult move(Job job, String node, Options options) throws OperatorException;
+    MoveResult move(Job job, String node, Options options, Consumer<Reason> warnings) throws OperatorException;
 
     /** Returns the moves that have not ended on this node. */
     List<OpenMove> openMoves();
@@ -58,8 +61,11 @@ public interface JobMoves {
     /** Returns the directories with the scratch files of a job that has moved to this node, as far as they exist. */
     List<String> scratchDirectories(Job job);
 
-    /** Returns the jobs that have left, but use streams of this node. With {@code frees}, also begins to free them. */
-    Set<String> relayedJobs(boolean frees);
+    /** Returns the jobs that have left, but use streams of this node. */
+    Set<String> relayedJobs();
+
+    /** Begins to free these jobs from the streams of this node. */
+    void freeRelayedJobs();
 
     /** Returns whether a shutdown may have sent a signal to a process that stands in for a job. May wait for 2 s. */
     boolean isOfShutdown(int signal, int senderPid, boolean isFromOwner);

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.linux.inventory.JobScope;
 import org.fulcrum.runtime.linux.inventory.UsedFile;
 import org.fulcrum.runtime.linux.job.FrozenMember;
 import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.job.SegmentCalls;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.Clocks;
@@ -25,6 +26,7 @@ import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.MemberFiles;
 import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
+import org.fulcrum.runtime.platform.job.Segment;
 import org.fulcrum.runtime.wire.ImageCodec;
 
 /** Captures the frozen processes of a job, and sends them with their files. */
@@ -98,22 +100,36 @@ final class JobSender {
                 found.containers().stream()
                         .map(container -> container.describe(inventory.files(), found.files()))
                         .toList(),
+                found.systemV().segments(),
                 relays,
                 scope.outputName());
         link.send(new JobMessage.Build(image, Clocks.of(scope.firstPid()), Clocks.rawLeadNanos(), HomeProcess.vdso()));
         sendContents(agent, found.scratch());
         for (UsedFile file : inventory.files()) {
             if (found.files().get(file.index()).isCopied()) {
-                link.sendAndClose(agent.reopen(file.fd(), O_RDONLY, file.path()));
+                sendCopy(file);
             }
         }
         for (ContainerFiles container : found.containers()) {
             sendContents(container.agent(), container.entries());
         }
+        for (Segment segment : image.segments()) {
+            link.sendAndClose(new SegmentCalls(agent).open(segment));
+        }
         JobMessage unusedCreated = link.receive(JobMessage.Done.class);
         for (Captured member : members) {
             link.send(new JobMessage.MemberImage(ImageCodec.capturedProcess(member.process())));
             member.frozen().send(pages, member.process().pageRuns());
+        }
+    }
+
+    /** GlusterFS cannot open a deleted file again. Then only the job's own descriptor can read the file. */
+    private void sendCopy(UsedFile file) throws IOException {
+        int fd = agent.tryReopen(file.fd(), O_RDONLY);
+        if (fd < 0 && Kernel.call(Nr.PREAD64, file.fd(), 0, 0, 0) == 0) {
+            link.sendWithHoles(file.fd());
+        } else {
+            link.sendAndClose((int) Kernel.check(fd, "opening " + file.path() + " as the job's user"));
         }
     }
 

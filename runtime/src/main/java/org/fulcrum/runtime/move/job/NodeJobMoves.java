@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -152,14 +153,15 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     }
 
     @Override
-    public MoveResult move(Job job, String node, Options options) throws OperatorException {
+    public MoveResult move(Job job, String node, Options options, Consumer<Reason> warnings) throws OperatorException {
         if (!ordered.add(job.id())) {
             return new MoveResult.Refused(List.of(moving(job)));
         }
         try {
             Optional<Reason> blocker = orderBlocker(job, Optional.of(node));
-            MoveResult result =
-                    blocker.isPresent() ? new MoveResult.Refused(List.of(blocker.get())) : perform(job, node, options);
+            MoveResult result = blocker.isPresent()
+                    ? new MoveResult.Refused(List.of(blocker.get()))
+                    : perform(job, node, options, warnings);
             return !result.succeeded() && hasEnded(job) && !blocker.equals(Optional.of(moving(job)))
                     ? new MoveResult.Ended()
                     : result;
@@ -168,11 +170,12 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         }
     }
 
-    private MoveResult perform(Job job, String node, Options options) throws OperatorException {
+    private MoveResult perform(Job job, String node, Options options, Consumer<Reason> warnings)
+            throws OperatorException {
         try (JobLink link = context().connect(node);
                 JobExamination examination = new JobExamination(context(), job, options, Optional.of(link))) {
             records.removeOld();
-            return new JobDeparture(context(), handovers(), job, node, link, examination).perform();
+            return new JobDeparture(context(), handovers(), job, node, link, examination).perform(warnings);
         } catch (IOException | RuntimeException e) {
             return new MoveResult.Refused(List.of(failure(job, e)));
         }
@@ -216,8 +219,13 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     }
 
     @Override
-    public Set<String> relayedJobs(boolean frees) {
-        return pumps.relayedJobs(frees);
+    public Set<String> relayedJobs() {
+        return pumps.relayedJobs();
+    }
+
+    @Override
+    public void freeRelayedJobs() {
+        pumps.freeJobs();
     }
 
     @Override

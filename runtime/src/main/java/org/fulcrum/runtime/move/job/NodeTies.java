@@ -3,7 +3,9 @@ package org.fulcrum.runtime.move.job;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUSER;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.inventory.JobFindings;
 import org.fulcrum.runtime.linux.measure.CgroupDirectories;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -39,23 +41,45 @@ final class NodeTies {
     /** systemd limits the tasks of each unit to at least this part of the kernel's limit, also without an order. */
     private static final double DEFAULT_TASKS_PART = 0.14;
 
+    private static final int BPF_PROG_QUERY = 16;
+    private static final int BPF_CGROUP_DEVICE = 6;
+    private static final int QUERY_BYTES = 64;
+    private static final int QUERY_PROGRAM_COUNT = 24;
+
     private NodeTies() {}
 
     /** Refuses processes in control groups with limits, unless these groups also contain the node's runtime. */
-    static void checkControlGroups(Set<Integer> members, JobFindings findings) {
+    static void checkControlGroups(Agent root, Set<Integer> members, JobFindings findings) {
         String mounts = KernelFiles.read(Path.of("/proc/self/mountinfo"));
         Set<Path> checked = new HashSet<>(groupsOf(KernelFiles.read(Path.of("/proc/self/cgroup")), mounts));
         Map<String, Integer> pidByGroups = new HashMap<>();
         members.forEach(pid -> pidByGroups.put(ProcFs.text(pid, "cgroup").orElse(""), pid));
         pidByGroups.forEach((groups, pid) -> groupsOf(groups, mounts).stream()
                 .filter(checked::add)
-                .flatMap(group -> LIMIT_FILES.stream().map(group::resolve))
-                .filter(NodeTies::isLimit)
+                .flatMap(group -> limitsOf(root, group))
                 .findFirst()
-                .ifPresent(file -> findings.block(
+                .ifPresent(limit -> findings.block(
                         Obstacle.CONFINED,
                         pid,
-                        "a new home cannot apply the limit in " + file + "; move the processes one by one")));
+                        "a new home cannot apply " + limit + "; move the processes one by one")));
+    }
+
+    private static Stream<String> limitsOf(Agent root, Path group) {
+        return Stream.concat(
+                LIMIT_FILES.stream()
+                        .map(group::resolve)
+                        .filter(NodeTies::isLimit)
+                        .map(file -> "the limit in " + file),
+                hasDeviceFilter(root, group) ? Stream.of("the device filter of " + group) : Stream.empty());
+    }
+
+    /** In cgroup v2, a program of BPF restricts the devices, and no file shows it. */
+    private static boolean hasDeviceFilter(Agent root, Path group) {
+        long directory = root.call(Nr.OPEN, group.toString(), O_RDONLY);
+        ByteBuffer query = struct(QUERY_BYTES).putInt((int) directory).putInt(BPF_CGROUP_DEVICE);
+        long result = root.call(Nr.BPF, BPF_PROG_QUERY, query, QUERY_BYTES);
+        root.call(Nr.CLOSE, directory);
+        return result == 0 && query.getInt(QUERY_PROGRAM_COUNT) > 0;
     }
 
     static boolean isLimit(Path file) {
@@ -89,29 +113,5 @@ final class NodeTies {
         return CONTROLLERS.stream()
                 .flatMap(controller -> CgroupDirectories.directoriesOf(groups, mounts, controller).stream())
                 .toList();
-    }
-
-    /**
-     * Refuses a job whose user has changed an object of System V since the job's start. No process lists these objects.
-     */
-    static void checkSystemV(UserAgent agent, long startedMillis, JobFindings findings) {
-        for (String kind : List.of("shm", "sem", "msg")) {
-            List<List<String>> table = agent.read("/proc/sysvipc/" + kind)
-                    .lines()
-                    .map(line -> List.of(line.strip().split("\\s+")))
-                    .toList();
-            table.stream()
-                    .skip(1)
-                    .filter(row ->
-                            Integer.parseUnsignedInt(row.get(table.getFirst().indexOf("cuid")))
-                                    == agent.user().uid())
-                    .filter(row -> Long.parseLong(row.get(table.getFirst().indexOf("ctime"))) >= startedMillis / 1000)
-                    .findFirst()
-                    .ifPresent(row -> findings.block(
-                            Obstacle.MAPPING,
-                            0,
-                            "the job may use the System V object " + kind + " " + row.get(1)
-                                    + ", which cannot move; if nothing uses it, remove it with ipcrm"));
-        }
     }
 }

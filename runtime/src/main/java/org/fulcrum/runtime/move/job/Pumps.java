@@ -160,15 +160,22 @@ final class Pumps {
         }
     }
 
-    /** Returns the jobs that use streams of this node. With {@code frees}, also begins to free them. */
-    Set<String> relayedJobs(boolean frees) {
+    private List<PumpRecord> atCallers() {
         drop(pump -> !pump.isAtJob() && !pump.process().isAlive());
-        List<PumpRecord> living = find(pump -> !pump.isAtJob());
-        for (PumpRecord record : frees ? living : List.<PumpRecord>of()) {
+        return find(pump -> !pump.isAtJob());
+    }
+
+    /** Returns the jobs that use streams of this node. */
+    Set<String> relayedJobs() {
+        return atCallers().stream().map(PumpRecord::jobId).collect(Collectors.toSet());
+    }
+
+    /** Begins to free all jobs from the streams of this node. */
+    void freeJobs() {
+        for (PumpRecord record : atCallers()) {
             try (Pump pump = new Pump(record.process())) {
                 pump.order(Pump.Order.FREE);
             }
         }
-        return living.stream().map(PumpRecord::jobId).collect(Collectors.toSet());
     }
 }

@@ -178,7 +178,7 @@ public final class Preflight {
         if (!v.shared() || v.kernelOwned() || v.sharedMemory() || v.mailbox() || !v.writable()) {
             return Optional.empty();
         }
-        if (v.path().startsWith("/SYSV")) {
+        if (v.systemV()) {
             return Optional.of(Finding.SHARED_MAPPING.blocker("System V shared memory cannot move"));
         }
         if (v.path().startsWith(SEMAPHORES)) {

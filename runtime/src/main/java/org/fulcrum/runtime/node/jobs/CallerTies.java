@@ -14,7 +14,10 @@ record CallerTies(JobMoves moves, JobConnections connections) {
 
     /** Begins to end the ties. Without {@code nohup}, those with a relayed stream stay. */
     void release(boolean nohup) {
-        Set<String> relayed = moves.relayedJobs(nohup);
+        if (nohup) {
+            moves.freeRelayedJobs();
+        }
+        Set<String> relayed = moves.relayedJobs();
         connections.ties().stream()
                 .filter(tie -> tie.isAtCaller() || movedJob(tie, relayed).isPresent())
                 .forEach(tie -> tie.reportDrain(nohup));
@@ -26,7 +29,7 @@ record CallerTies(JobMoves moves, JobConnections connections) {
 
     /** Returns one line per job. */
     List<String> needs() {
-        Set<String> relayed = moves.relayedJobs(false);
+        Set<String> relayed = moves.relayedJobs();
         List<String> needs = new ArrayList<>();
         relayed.forEach(id -> needs.add("job " + id + ": uses a terminal, pipe or file of this node" + REMEDY));
         for (JobConnections.Tie tie : connections.ties()) {

@@ -9,16 +9,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +39,7 @@ final class JobDrain {
     private static final Logger LOG = LoggerFactory.getLogger(JobDrain.class);
     private static final long FIRST_RETRY_MILLIS = 1_000;
     private static final long MAX_RETRY_MILLIS = 30_000;
+    private static final int MAX_WARNINGS = 100;
 
     private record Flight(long startMillis, long bytes) {}
 
@@ -48,6 +52,7 @@ final class JobDrain {
     private final Map<String, Flight> flights = new ConcurrentHashMap<>();
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
     private final Map<String, JobSize> sizes = new HashMap<>();
+    private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
     JobDrain(JobMover mover, Executor threads, LongSupplier clockMillis) {
         this.registry = mover.registry();
@@ -127,7 +132,7 @@ final class JobDrain {
     private void move(JobMover.Order order) {
         String id = order.job().id();
         try {
-            MoveResult result = mover.move(order);
+            MoveResult result = mover.move(order, warning -> storeWarning(id, warning));
             if (!result.succeeded()) {
                 storeFailure(id, result.describe(), JobMover.isTemporary(result));
             }
@@ -139,6 +144,22 @@ final class JobDrain {
         } finally {
             flights.remove(id);
         }
+    }
+
+    /** A stream that still needs this node is a need and no warning, and {@code --nohup} frees streams on purpose. */
+    private void storeWarning(String id, Reason warning) {
+        if (warnings.size() < MAX_WARNINGS && !warning.code().equals(Obstacle.STREAM.code())) {
+            warnings.add("job " + id + ": " + warning.text());
+        }
+    }
+
+    /** Returns what the jobs that have left may miss at their new homes, one line each. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    void clearWarnings() {
+        warnings.clear();
     }
 
     private void storeFailure(String id, String text, boolean isTemporary) {

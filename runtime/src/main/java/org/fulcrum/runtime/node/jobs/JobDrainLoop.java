@@ -80,13 +80,21 @@ final class JobDrainLoop implements AutoCloseable {
     }
 
     private synchronized void step() {
-        nodeDrain.jobOrder().ifPresent(order -> {
-            drain.startMoves(order, nodeDrain.availability().orderedBy());
-            check.callers().release(order.nohup());
-            needs = check.needs().stream()
-                    .map(line -> PlainText.shortened(line, MAX_LINE_CHARS))
-                    .toList();
-        });
+        nodeDrain
+                .jobOrder()
+                .ifPresentOrElse(
+                        order -> {
+                            drain.startMoves(order, nodeDrain.availability().orderedBy());
+                            check.callers().release(order.nohup());
+                            needs = shortened(check.needs());
+                        },
+                        drain::clearWarnings);
+    }
+
+    private static List<String> shortened(List<String> lines) {
+        return lines.stream()
+                .map(line -> PlainText.shortened(line, MAX_LINE_CHARS))
+                .toList();
     }
 
     /** Returns the progress. Checks the node again unless a job is moving, so an empty list is never outdated. */
@@ -95,11 +103,12 @@ final class JobDrainLoop implements AutoCloseable {
         long moveMillis = drain.longestMoveMillis();
         List<String> all = new ArrayList<>(check.guests(nodeDrain.availability().stuck()));
         all.addAll(moveMillis > 0 && !latest.isEmpty() && !latest.equals(UNCHECKED) ? latest : check.needs());
-        return new JobDrainState(self, nodeDrain.jobOrder().isPresent(), moveMillis, all);
+        return new JobDrainState(self, nodeDrain.jobOrder().isPresent(), moveMillis, all, shortened(drain.warnings()));
     }
 
     JobDrainPlan plan(JobDrainOrder order) {
-        return new JobDrainPlan(self, drain.plan(order), check.lastingNeeds());
+        return new JobDrainPlan(
+                self, drain.plan(order), order.nohup() ? check.processesWithoutJob() : check.lastingNeeds());
     }
 
     List<String> unmanaged(IntFunction<String> userNames) {

@@ -8,5 +8,7 @@ import java.util.List;
  * @param ordered false if another order has replaced the drain
  * @param longestMoveMillis age of the oldest job move in progress, or 0
  * @param needs everything that would notice a switch-off, one line each
+ * @param warnings what the jobs that have left may miss at their new homes, one line each
  */
-public record JobDrainState(String node, boolean ordered, long longestMoveMillis, List<String> needs) {}
+public record JobDrainState(
+        String node, boolean ordered, long longestMoveMillis, List<String> needs, List<String> warnings) {}

@@ -68,14 +68,20 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
     }
 
     MoveResult move(Order order) throws OperatorException {
+        return move(order, _ -> {});
+    }
+
+    /** Also reports the warnings about a job that has moved. */
+    MoveResult move(Order order, Consumer<Reason> warnings) throws OperatorException {
         if (!registry.claim(order.job)) {
             return new MoveResult.Refused(List.of(
                     Reason.blocker("job-busy", "job " + order.job.id() + " is already moving; try again later")));
         }
         List<String> tried = new ArrayList<>();
         try {
-            MoveResult result =
-                    order.to.equals(BEST) ? moveToBest(order, tried) : moves.move(order.job, order.to, order.options);
+            MoveResult result = order.to.equals(BEST)
+                    ? moveToBest(order, tried, warnings)
+                    : moves.move(order.job, order.to, order.options, warnings);
             listener.accept(new EndedOrder(
                     order, tried.isEmpty() ? order.to : tried.getLast(), JobEvents.outcome(result), result.describe()));
             return result;
@@ -91,7 +97,7 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
         }
     }
 
-    private MoveResult moveToBest(Order order, List<String> tried) throws OperatorException {
+    private MoveResult moveToBest(Order order, List<String> tried, Consumer<Reason> warnings) throws OperatorException {
         JobSize size = JobSize.of(order.job, registry.members(order.job));
         MoveResult result = new MoveResult.Refused(List.of(NO_NODE));
         do {
@@ -100,7 +106,7 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
                 break;
             }
             tried.add(target.get());
-            result = moves.move(order.job, target.get(), order.options);
+            result = moves.move(order.job, target.get(), order.options, warnings);
             if (!result.succeeded()) {
                 targets.cancel(order.job.id());
             }

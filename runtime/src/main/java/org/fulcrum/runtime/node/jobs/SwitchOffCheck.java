@@ -48,7 +48,13 @@ record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engi
 
     /** Returns the needs that no move of a drain ends. */
     List<String> lastingNeeds() {
-        List<String> needs = new ArrayList<>(callers.needs());
+        return Stream.concat(callers.needs().stream(), processesWithoutJob().stream())
+                .toList();
+    }
+
+    /** Returns the needs that remain if {@code --nohup} also frees all jobs from their callers. */
+    List<String> processesWithoutJob() {
+        List<String> needs = new ArrayList<>();
         List<ProcessStatus> managed = engine.homeProcesses();
         Set<Integer> members = allMembers();
         for (ProcessStatus process : managed) {

@@ -21,6 +21,7 @@ public record JobImage(
         List<String> scratchDirectories,
         List<ScratchEntry> scratch,
         List<Container> containers,
+        List<Segment> segments,
         List<Relay> relays,
         String outputName) {
     /** A living process. */

@@ -43,12 +43,13 @@ public record MemberFiles(
 
     /**
      * Replaces the paths of mappings by numbers. Shared memory then counts as a file, whose content travels once for
-     * the whole job and not with each process.
+     * the whole job and not with each process. Leaves out the mappings of {@link Segment}s.
      */
     public List<Vma> withFileNumbers(List<Vma> mappings) {
         Map<String, Mapped> byInode = new HashMap<>();
         mapped.forEach(file -> byInode.put(file.device() + " " + file.inode(), file));
         return mappings.stream()
+                .filter(v -> !v.systemV())
                 .map(v -> {
                     Mapped file = byInode.get(v.device() + " " + v.inode());
                     if (file == null) {

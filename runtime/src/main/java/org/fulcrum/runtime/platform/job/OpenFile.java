@@ -23,6 +23,9 @@ public record OpenFile(int flags, Content content) {
     /** A file with an index in {@link JobImage#files}. */
     public record Regular(int file, long offset) implements Content {}
 
+    /** A file in /proc/PID. Each of its holders opens the file again, because other processes may lack the rights. */
+    public record ProcessFile(String path, long offset) implements Content {}
+
     /**
      * An end of a pipe.
      *

@@ -93,6 +93,17 @@ class JobDrainTest {
     }
 
     @Test
+    void warningAboutJobThatHasLeftOutlastsANewOrder() throws Exception {
+        String id = newJob();
+        moves.refusalByNode.put("n2", Reason.warning("job-scratch", "/tmp/old stays behind"));
+        step();
+        drain.reset();
+
+        assertEquals(List.of(), registry.running());
+        assertEquals(List.of("job " + id + ": /tmp/old stays behind"), drain.warnings());
+    }
+
+    @Test
     void deadlinePrefersMostComputedTimePerByte() {
         JobSize large = new JobSize(1000, 1, 500);
         JobSize valuable = new JobSize(100, 1, 400);

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -38,12 +39,13 @@ public final class ScriptedJobMoves implements JobMoves {
     }
 
     @Override
-    public MoveResult move(Job job, String node, Options options) {
+    public MoveResult move(Job job, String node, Options options, Consumer<Reason> warnings) {
         targets.add(node);
         Verdict verdict = explain(job, Optional.of(node), options);
         if (!verdict.possible()) {
             return new MoveResult.Refused(verdict.reasons());
         }
+        verdict.reasons().forEach(warnings);
         stubs.put(job.firstPid(), job.id());
         onLeft.accept(job, node);
         return new MoveResult.Moved(new MoveCost("here", node, 1, 1, 1));
@@ -83,9 +85,12 @@ public final class ScriptedJobMoves implements JobMoves {
     }
 
     @Override
-    public Set<String> relayedJobs(boolean frees) {
+    public Set<String> relayedJobs() {
         return Set.of();
     }
+
+    @Override
+    public void freeRelayedJobs() {}
 
     @Override
     public boolean isOfShutdown(int signal, int senderPid, boolean isFromOwner) {

@@ -119,6 +119,13 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
 
     private int printEnd(JsonObject state) throws IOException {
         List<String> needs = JobTables.texts(state, "needs");
+        if (!verb.json() && state.has("warnings")) { // a node of an earlier build sends none
+            List<String> warnings = JobTables.texts(state, "warnings");
+            warnings.stream().limit(MAX_WARNINGS).forEach(line -> verb.err().println("warning: " + line));
+            if (warnings.size() > MAX_WARNINGS) {
+                verb.err().println("warning: --json shows further warnings");
+            }
+        }
         print(
                 state,
                 needs.isEmpty() ? List.of(node + " is drained: no job would notice if it is switched off") : List.of());
