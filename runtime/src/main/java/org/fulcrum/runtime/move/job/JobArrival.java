@@ -194,17 +194,30 @@ final class JobArrival implements AutoCloseable {
                     .orTimeout(JobLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                     .join()
                     .socket();
-            for (JobImage.Member member : build.image().members()) {
-                CapturedProcess captured = ImageCodec.capturedProcess(new FrameReader(
-                        link.receive(JobMessage.MemberImage.class).captured()));
-                try (NewMember process = new NewMember(family, member, offer.user(), files, captured, vdso)) {
+            // One process is completed while the next one gets its memory. Parents must be complete before children.
+            try (MemberWorkers completion = new MemberWorkers(1)) {
+                for (JobImage.Member member : build.image().members()) {
+                    CapturedProcess captured = ImageCodec.capturedProcess(new FrameReader(
+                            link.receive(JobMessage.MemberImage.class).captured()));
+                    NewMember process = new NewMember(family, member, offer.user(), files, captured, vdso);
                     ProcessId id = ProcessId.of(process.localPid());
-                    process.receiveMemory(socket);
-                    begun.copy().recordOf(id).saveUndo(process.complete(build.rawLeadNanos()));
+                    try {
+                        process.receiveMemory(socket);
+                        completion.awaitAll();
+                    } catch (IOException | RuntimeException | Error e) {
+                        process.close();
+                        throw e;
+                    }
+                    completion.start(() -> {
+                        try (process) {
+                            begun.copy().recordOf(id).saveUndo(process.complete(build.rawLeadNanos()));
+                        }
+                    });
                     if (!member.files().locks().isEmpty()) {
                         locks.add(new FrozenCopy.Locks(id, member.files().locks()));
                     }
                 }
+                completion.awaitAll();
             }
             files.seal();
         }

@@ -3,7 +3,6 @@ package org.fulcrum.runtime.move.job;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
@@ -35,7 +34,7 @@ final class JobSender {
     private final UserAgent agent;
     private final JobExamination.Result found;
     private final JobInventory inventory;
-    private final List<Captured> members = new ArrayList<>();
+    private final List<Captured> members;
 
     private record Captured(FrozenMember frozen, CapturedProcess process, JobImage.Member member) {}
 
@@ -44,12 +43,16 @@ final class JobSender {
         this.agent = agent;
         this.found = found;
         inventory = found.inventory();
-        for (FrozenMember member : frozen) {
-            MemberFiles files = inventory.filesOf(member.pid());
-            CapturedProcess process = member.capture(files);
-            members.add(new Captured(
-                    member, process, new JobImage.Member(inventory.pidInJob(member.pid()), member.settings(), files)));
+        try (MemberWorkers workers = new MemberWorkers(Runtime.getRuntime().availableProcessors())) {
+            members = workers.map(frozen, this::capture);
         }
+    }
+
+    private Captured capture(FrozenMember member) {
+        MemberFiles files = inventory.filesOf(member.pid());
+        CapturedProcess process = member.capture(files);
+        return new Captured(
+                member, process, new JobImage.Member(inventory.pidInJob(member.pid()), member.settings(), files));
     }
 
     long pageBytes() {
