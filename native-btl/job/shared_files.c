@@ -25,24 +25,39 @@ bool has_lock(const char *path, int64_t offset)
 
 	if (fd < 0)
 		return false;
-	found = fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type == F_RDLCK && lock.l_start == offset &&
+	found = fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK && lock.l_start == offset &&
 	    lock.l_len == 1;
 	close(fd);
 	errno = EXDEV;
 	return found;
 }
 
-static bool peer_sees_lock(const char *local_path, const char *peer_path)
+static bool peer_sees_lock_on(int fd, short type, const char *peer_path)
 {
-	struct flock lock = {.l_type = F_RDLCK, .l_whence = SEEK_SET, .l_len = 1};
+	struct flock lock = {.l_type = type, .l_whence = SEEK_SET, .l_len = 1};
 	uint64_t chance;
 	bool seen;
-	int fd;
 
-	if (getentropy(&chance, sizeof(chance)) != 0 || (fd = open(local_path, READ_FLAGS)) < 0)
+	if (getentropy(&chance, sizeof(chance)) != 0)
 		return false;
 	lock.l_start = (off_t)(FIRST_OFFSET + chance % FIRST_OFFSET);
-	seen = fcntl(fd, F_OFD_SETLK, &lock) == 0 && channel_request(FRAME_FIND_LOCK, lock.l_start, peer_path);
+	if (fcntl(fd, F_OFD_SETLK, &lock) != 0)
+		return false;
+	seen = channel_request(FRAME_FIND_LOCK, lock.l_start, peer_path);
+	lock.l_type = F_UNLCK;
+	fcntl(fd, F_OFD_SETLK, &lock);
+	return seen;
+}
+
+/* May fail on NFS 4. The server delegates a file to a client that opens it for reading, which then hides its locks. */
+static bool peer_sees_lock(const char *local_path, const char *peer_path)
+{
+	int fd = open(local_path, READ_FLAGS);
+	bool seen;
+
+	if (fd < 0)
+		return false;
+	seen = peer_sees_lock_on(fd, F_RDLCK, peer_path);
 	close(fd);
 	return seen;
 }
@@ -51,7 +66,10 @@ bool is_shared_file(int fd, const char *path)
 {
 	char link[32];
 
-	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd); /* a read lock needs a descriptor for reading */
+	if (peer_sees_lock_on(fd, F_WRLCK, path))
+		return true;
+	/* The descriptor may be read-only, and a node of release 0.1 finds only read locks. */
+	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
 	return peer_sees_lock(link, path);
 }
 
@@ -86,8 +104,7 @@ bool is_shared_directory(const char *path)
 	if (snprintf(name, sizeof(name), "%s/.fulcrum-XXXXXX", path) >= PATH_MAX ||
 	    (fd = mkostemp(name, O_CLOEXEC)) < 0)
 		return has_shared_file(path);
-	/* Without a writer, NFS 4 delegates the file to each client, which then keeps its locks to itself. */
-	shared = peer_sees_lock(name, name);
+	shared = peer_sees_lock_on(fd, F_RDLCK, name);
 	close(fd);
 	unlink(name);
 	return shared;

@@ -62,16 +62,16 @@ class JobsOnNfsTest {
             run(lab, "n1", SERVER + CLIENT);
             run(lab, "n2", CLIENT);
             SharedFilesJob.assertRightResults(lab, 3);
-            assertBestHomeFindsTheWorkingDirectory(lab);
+            assertBestHomeFindsTheDirectoryAndTheOutput(lab);
         }
     }
 
-    private static void assertBestHomeFindsTheWorkingDirectory(Lab lab) {
+    private static void assertBestHomeFindsTheDirectoryAndTheOutput(Lab lab) {
         List.of("n1", "n3").forEach(node -> lab.fulcrum("n3", "cordon", node).requireSuccess());
-        String call =
-                "cd /mnt; setpriv --reuid=nobody --regid=nogroup --clear-groups fulcrum run --home best -- hostname 2>&1";
+        String call = "cd /mnt; setpriv --reuid=nobody --regid=nogroup --clear-groups sh -c"
+                + " '(exec fulcrum run --home best -- sh -c \"hostname; readlink /proc/self/fd/1\" >best 2>&1); cat best'";
         Supplier<String> home = () -> lab.exec("n1", "sh", "-c", call).text().strip();
-        Waits.until("the job starts on n2", ScriptJob.TIMEOUT, () -> home.get().equals("n2"), home::get);
+        Waits.until("the job starts on n2", ScriptJob.TIMEOUT, () -> home.get().equals("n2\n/mnt/best"), home::get);
     }
 
     /** A command for a virtual machine cannot contain line breaks, so the script must be a file. */
