@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.inventory.Description.Holder;
@@ -26,6 +27,7 @@ import org.fulcrum.runtime.platform.job.Obstacle;
  */
 record FuseLocks(List<Description> descriptions) {
     private static final int MAX_LOCKS = 1_000;
+    private static final int CONFIRMATIONS = 10;
     private static final int PID = 24;
 
     /** Bytes of a file, from {@code first} to {@code last}. */
@@ -51,10 +53,8 @@ record FuseLocks(List<Description> descriptions) {
     List<Held> heldThrough(Description file) throws Unmovable {
         List<Held> locks = new ArrayList<>();
         for (Found lock : list(file)) {
-            // A description does not conflict with its own locks.
-            Optional<Description> owner = descriptions.stream()
-                    .filter(other -> conflict(other, F_OFD_GETLK, lock.range).isEmpty())
-                    .findFirst();
+            Optional<Description> owner =
+                    descriptions.stream().filter(other -> owns(other, lock)).findFirst();
             if (owner.isEmpty()) {
                 holderOf(lock)
                         .filter(file.holders()::contains)
@@ -65,6 +65,16 @@ record FuseLocks(List<Description> descriptions) {
             }
         }
         return locks;
+    }
+
+    /**
+     * A description does not conflict with its own locks. Another process may release its lock between two questions,
+     * so the answers must stay the same.
+     */
+    private static boolean owns(Description file, Found lock) {
+        return IntStream.range(0, CONFIRMATIONS)
+                .allMatch(_ -> conflict(file, F_OFD_GETLK, lock.range).isEmpty()
+                        && conflict(file, F_GETLK, lock.range).equals(Optional.of(lock)));
     }
 
     /** Returns a descriptor through which the owner of a lock can take it. A server may name a thread as the owner. */

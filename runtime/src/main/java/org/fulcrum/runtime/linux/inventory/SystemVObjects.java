@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux.inventory;
 
 import static org.fulcrum.runtime.abi.IpcFlags.GETPID;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.platform.job.Segment;
 
@@ -78,8 +79,13 @@ public final class SystemVObjects {
                 .toList();
     }
 
+    /** An object keeps the pid of a process that has ended. A process of another namespace may have this pid by now. */
     private boolean isOutsider(int pid) {
-        return pid > 0 && !members.contains(pid) && ProcFs.startTime(pid).isPresent();
+        return !members.contains(pid) && namespaceOf(pid).equals(namespaceOf(agent.localPid()));
+    }
+
+    private static String namespaceOf(int pid) {
+        return FileCalls.link(RUNTIME, "/proc/" + pid + "/ns/ipc");
     }
 
     /** A process that has ended may have belonged to the job. */

@@ -173,8 +173,6 @@ final class JobArrival implements AutoCloseable {
 
     private List<FrozenCopy.Locks> buildMembers(JobMessage.Build build, NewFamily family, Handover begun)
             throws IOException {
-        List<FrozenCopy.Locks> locks = new ArrayList<>();
-        VdsoImage vdso = new VdsoImage(build.vdso());
         try (NewFiles files = new NewFiles(
                 family.startUserAgent(0), build.image(), context.moves().hashes())) {
             StaleCaches.drop(agent(), build.image(), offer.job().startedMillis());
@@ -190,36 +188,44 @@ final class JobArrival implements AutoCloseable {
             }
             context.reached(JobFaultPoint.JOB_FILES_CREATED);
             link.send(new JobMessage.Done());
-            StreamSocket socket = pages.copy()
-                    .orTimeout(JobLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                    .join()
-                    .socket();
-            // One process is completed while the next one gets its memory. Parents must be complete before children.
-            try (MemberWorkers completion = new MemberWorkers(1)) {
-                for (JobImage.Member member : build.image().members()) {
-                    CapturedProcess captured = ImageCodec.capturedProcess(new FrameReader(
-                            link.receive(JobMessage.MemberImage.class).captured()));
-                    NewMember process = new NewMember(family, member, offer.user(), files, captured, vdso);
-                    ProcessId id = ProcessId.of(process.localPid());
-                    try {
-                        process.receiveMemory(socket);
-                        completion.awaitAll();
-                    } catch (IOException | RuntimeException | Error e) {
-                        process.close();
-                        throw e;
-                    }
-                    completion.start(() -> {
-                        try (process) {
-                            begun.copy().recordOf(id).saveUndo(process.complete(build.rawLeadNanos()));
-                        }
-                    });
-                    if (!member.files().locks().isEmpty()) {
-                        locks.add(new FrozenCopy.Locks(id, member.files().locks()));
-                    }
-                }
-                completion.awaitAll();
-            }
+            List<FrozenCopy.Locks> locks = receiveMembers(build, family, files, begun.copy());
             files.seal();
+            return locks;
+        }
+    }
+
+    /** Completes one process while the next one gets its memory. Parents must be complete before their children. */
+    private List<FrozenCopy.Locks> receiveMembers(
+            JobMessage.Build build, NewFamily family, NewFiles files, FrozenCopy copy) throws IOException {
+        List<FrozenCopy.Locks> locks = new ArrayList<>();
+        VdsoImage vdso = new VdsoImage(build.vdso());
+        StreamSocket socket = pages.copy()
+                .orTimeout(JobLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .join()
+                .socket();
+        try (MemberWorkers completion = new MemberWorkers(1)) {
+            for (JobImage.Member member : build.image().members()) {
+                CapturedProcess captured = ImageCodec.capturedProcess(new FrameReader(
+                        link.receive(JobMessage.MemberImage.class).captured()));
+                NewMember process = new NewMember(family, member, offer.user(), files, captured, vdso);
+                ProcessId id = ProcessId.of(process.localPid());
+                try {
+                    process.receiveMemory(socket);
+                    completion.awaitAll();
+                } catch (IOException | RuntimeException | Error e) {
+                    process.close();
+                    throw e;
+                }
+                completion.start(() -> {
+                    try (process) {
+                        copy.recordOf(id).saveUndo(process.complete(build.rawLeadNanos()));
+                    }
+                });
+                if (!member.files().locks().isEmpty()) {
+                    locks.add(new FrozenCopy.Locks(id, member.files().locks()));
+                }
+            }
+            completion.awaitAll();
         }
         return locks;
     }
