@@ -77,7 +77,7 @@ final class Benches {
                     nodes -> Sweeps.longJobs()),
             new NamedBench(
                     "sweep-best",
-                    "the long jobs with --home best, compared with a calculation for free moves; takes 10 minutes",
+                    "the long jobs with --home best, compared with a calculation for free moves; takes 16 minutes",
                     nodes -> Sweeps.longJobsAtBestHomes()),
             new NamedBench(
                     "mpi-moves",

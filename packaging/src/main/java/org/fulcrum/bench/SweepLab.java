@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -21,6 +20,7 @@ final class SweepLab implements AutoCloseable {
     private static final double CPUS = 0.6;
     private static final Duration TIMEOUT = Duration.ofHours(1);
     private static final Pattern MOVE = Pattern.compile("(?:Engine|JobEvents): .* moved from .* frozen ([0-9.]+) ms");
+    private static final Pattern SHELL_TIME = Pattern.compile("([0-9]+)m([0-9]+)[.,]([0-9]+)s");
 
     /** Pause before each sweep, in which the measured load of earlier work disappears. */
     private static final Duration PAUSE = Duration.ofSeconds(4);
@@ -38,9 +38,6 @@ final class SweepLab implements AutoCloseable {
      */
     record Run(double seconds, String output, long moves, double frozenSeconds) {}
 
-    /** A sweep, and the time that each job's processor time would take on a node without other jobs. */
-    record TimedRun(Run run, List<Double> secondsAlone) {}
-
     SweepLab() throws IOException {
         Path script = Checkout.own().resolve("packaging/bench/sweep-job.sh");
         Files.copy(script, directory.resolve("job"), StandardCopyOption.COPY_ATTRIBUTES);
@@ -53,36 +50,34 @@ final class SweepLab implements AutoCloseable {
 
     /** Starts all jobs at once with {@code fulcrum run}. */
     Run withFulcrum(List<String> jobs, String options) throws IOException, InterruptedException {
-        return run(jobs, startAll(options + " -- ./job $job"));
-    }
-
-    /** Like {@link #withFulcrum}, with a shell around each job that measures its processor time. */
-    TimedRun withProcessorTimes(List<String> jobs, String options) throws IOException, InterruptedException {
-        Run run = run(
-                jobs, startAll(options + " -- bash -c \"TIMEFORMAT='%U %S'; { time ./job $job 2>&1; } 2>time.$n\""));
-        return new TimedRun(
-                run,
-                output("cat time.*")
-                        .lines()
-                        .map(line -> Arrays.stream(line.split(" "))
-                                        .mapToDouble(Double::parseDouble)
-                                        .sum()
-                                / CPUS)
-                        .toList());
-    }
-
-    private static String startAll(String arguments) {
-        return """
-                while read -r job; do n=$((n + 1)); fulcrum run %s >out.$n </dev/null & all+=" $!"; done <jobs
-                for pid in $all; do wait $pid; done""".formatted(arguments);
+        return run(jobs, """
+                while read -r job; do n=$((n + 1)); fulcrum run %s -- ./job $job >out.$n </dev/null & all+=" $!"; done <jobs
+                for pid in $all; do wait $pid; done""".formatted(options));
     }
 
     /** Runs the jobs with GNU parallel, two per node at a time. The jobs on n1 need no ssh. */
     Run withParallel(List<String> jobs) throws IOException, InterruptedException {
         return run(
                 jobs,
-                "PARALLEL_HOME=$PWD parallel --ssh '%s' -S 2/:,2/n2,2/n3 --colsep ' ' 'cd %s; ./job {1} {2} >out.{#}' <jobs"
+                "PARALLEL_HOME=$PWD parallel --ssh '%s' -S 2/:,2/n2,2/n3 --colsep ' ' 'cd %s; ./job {1} {2} >out.{#} && times >time.{#}' <jobs"
                         .formatted(ssh.command(), directory));
+    }
+
+    /**
+     * Returns the time that each job of the last {@link #withParallel} would take alone on a node. A run with Fulcrum
+     * cannot show this, because a parent does not see the processor time that its child has used on another node.
+     */
+    List<Double> secondsAloneByProcessorTime() {
+        return output("paste -s time.*")
+                .lines()
+                .map(line -> SHELL_TIME
+                                .matcher(line)
+                                .results()
+                                .mapToDouble(time -> 60 * Double.parseDouble(time.group(1))
+                                        + Double.parseDouble(time.group(2) + "." + time.group(3)))
+                                .sum()
+                        / CPUS)
+                .toList();
     }
 
     private Run run(List<String> jobs, String script) throws IOException, InterruptedException {

@@ -68,19 +68,23 @@ final class Sweeps {
         return sweeps.measurements();
     }
 
-    /** Compares long jobs with {@code --home best} with a calculation from their processor times in the same run. */
+    /** Compares long jobs with {@code --home best} with a calculation from their processor times without Fulcrum. */
     static List<Measurement> longJobsAtBestHomes() throws IOException, InterruptedException {
         try (SweepLab lab = new SweepLab()) {
-            SweepLab.TimedRun timed = lab.withProcessorTimes(new Sweeps().jobs(lab, MIXED, LONG_SECONDS, 1), BEST_HOME);
-            SweepLab.Run run = timed.run();
-            System.err.println("bench: the jobs would take " + timed.secondsAlone() + " s alone");
+            List<String> jobs = new Sweeps().jobs(lab, MIXED, LONG_SECONDS, 1);
+            SweepLab.Run parallel = lab.withParallel(jobs);
+            List<Double> secondsAlone = lab.secondsAloneByProcessorTime();
+            System.err.printf(
+                    "bench: GNU parallel %.1f s; the jobs would take %s s alone%n", parallel.seconds(), secondsAlone);
+            SweepLab.Run run = lab.withFulcrum(jobs, BEST_HOME);
+            requireSameOutput(BEST_HOME, run, parallel);
             return List.of(
                     Measurement.withBaseline(
                             "mixed jobs of 1 to 5 min with --home best",
                             "s",
                             new double[] {run.seconds()},
                             "calculated with free moves",
-                            new double[] {secondsWithFreeMoves(timed.secondsAlone(), SweepLab.NODES.size())},
+                            new double[] {secondsWithFreeMoves(secondsAlone, SweepLab.NODES.size())},
                             Goal.atMost(1.05)),
                     Measurement.withoutBaseline("moves", "moves", new Samples((double) run.moves()), Goal.none()),
                     Measurement.withoutBaseline("frozen", "s", new Samples(run.frozenSeconds()), Goal.none()));
@@ -130,15 +134,18 @@ final class Sweeps {
         }
         SweepLab.Run parallel = lab.withParallel(jobs);
         runs.forEach((row, run) -> {
-            if (!run.output().equals(parallel.output())) {
-                throw new AssertionError(
-                        row.name() + ": the jobs printed\n" + run.output() + "instead of\n" + parallel.output());
-            }
+            requireSameOutput(row.name(), run, parallel);
             System.err.printf(
                     "bench: %s: %.1f s with %d moves, GNU parallel %.1f s%n",
                     row.name(), run.seconds(), run.moves(), parallel.seconds());
             results.computeIfAbsent(row, first -> new ArrayList<>()).add(new Pair(run, parallel));
         });
+    }
+
+    private static void requireSameOutput(String name, SweepLab.Run run, SweepLab.Run parallel) {
+        if (!run.output().equals(parallel.output())) {
+            throw new AssertionError(name + ": the jobs printed\n" + run.output() + "instead of\n" + parallel.output());
+        }
     }
 
     private List<Measurement> measurements() {
