@@ -23,6 +23,9 @@
 #define PAUSE_NANOS 2000000
 #define CALLS 20
 
+/* With this much memory, the moves also have rounds before their pause. */
+static volatile char ballast[5 << 19];
+
 static __attribute__((noreturn)) void idle(void)
 {
     const struct timespec pause = {.tv_nsec = PAUSE_NANOS};
@@ -30,6 +33,8 @@ static __attribute__((noreturn)) void idle(void)
     char bytes[64];
 
     prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
+    for (size_t i = 0; i < sizeof ballast; i += 4096)
+        ballast[i] = 1;
     for (;;) {
         for (int i = 0; i < CALLS; i++) {
             if (pread(fd, bytes, sizeof bytes, i) < 0)

@@ -187,11 +187,12 @@ __attribute__((used, noreturn)) void parasite_serve(struct parasite_control *con
     }
 }
 
-static inline void unmap_if_requested(struct parasite_control *control)
+static inline void execute_if_requested(struct parasite_control *control)
 {
-    if (control->unmap_bytes != 0) {
-        call6(NR_munmap, control->unmap_address, control->unmap_bytes, 0, 0, 0, 0);
-        control->unmap_bytes = 0;
+    if (control->requested) {
+        __asm__ volatile("" : : : "memory"); /* the runtime has written the call before the flag */
+        control->result = execute(&control->request);
+        control->requested = 0;
     }
 }
 
@@ -203,7 +204,7 @@ static inline long send_to_runtime(struct parasite_control *control, const void 
 {
     long sent;
     do {
-        unmap_if_requested(control);
+        execute_if_requested(control);
         sent = call6(NR_sendto, control->socket, (long)data, bytes, MSG_NOSIGNAL, 0, 0);
     } while (sent == -EINTR);
     return sent;
@@ -213,7 +214,7 @@ __attribute__((used, noreturn)) void parasite_listen(struct parasite_control *co
 {
     struct parasite_log *log = control->log;
     for (;;) {
-        unmap_if_requested(control);
+        execute_if_requested(control);
         if (control->stop) {
             send_to_runtime(control, control, 1);
             call6(NR_exit, 0, 0, 0, 0, 0, 0);

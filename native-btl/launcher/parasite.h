@@ -76,9 +76,9 @@ struct parasite_control {
     volatile long done;    /* sequence number of the latest call that has ended */
     volatile long result;  /* result of the latest call that has ended */
     struct parasite_log *log; /* used only by the listener */
-    /* A range that the listener must unmap. The listener then sets unmap_bytes to 0. */
-    volatile long unmap_address;
-    volatile long unmap_bytes;
+    /* A call that the listener must execute. The listener then stores its result, and sets requested to 0. */
+    volatile long requested;
+    struct parasite_call request;
 };
 
 struct parasite_request {

@@ -157,6 +157,11 @@ final class ReconnectingConnection implements Connection, Archive {
     }
 
     @Override
+    public CompletableFuture<String> cancel(ProcessKey process) {
+        return ask(connection -> connection.cancel(process));
+    }
+
+    @Override
     public CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
         return ask(connection -> connection.changeTerms(process, change));
     }

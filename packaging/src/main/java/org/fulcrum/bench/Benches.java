@@ -64,6 +64,8 @@ final class Benches {
                     "whole jobs: speed at a new home, the pause, and drains of small and of large jobs",
                     JobBench::measure),
             new NamedBench(
+                    "live", "moves that copy the memory while the program runs; needs 17 GiB", LiveBench::measure),
+            new NamedBench(
                     "console",
                     "the console's window with 1,000 nodes and 20,000 programs",
                     nodes -> ConsoleBench.measure()),

@@ -49,6 +49,10 @@ final class NodeBenches {
                 .getAsString();
     }
 
+    Lab lab() {
+        return lab;
+    }
+
     Effort effort() {
         return effort;
     }

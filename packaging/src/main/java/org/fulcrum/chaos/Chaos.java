@@ -49,7 +49,8 @@ public final class Chaos {
             usage: ./fulcrum lab chaos [--moves N] [--faults | --vm] [--sites | --jobs] [--config LINE]... [--seed S] [--programs K] [--json]
 
             Moves programs at random between the three nodes of a separate lab. Each program must end with the same
-            result as without moves. Any other result is printed as a divergence.
+            result as without moves. Any other result is printed as a divergence. The moves have random wanted
+                pauses, and a fifth of them is cancelled.
 
               --moves N      number of moves that must succeed, default %d
               --faults       pause and kill runtimes; cut links, let them flap, and drop packets in one direction

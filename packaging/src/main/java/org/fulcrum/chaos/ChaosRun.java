@@ -89,7 +89,9 @@ final class ChaosRun {
             startLock.readLock().unlock();
         }
         MoveStorm storm = new MoveStorm(home, pid, seed, MAX_PAUSE, () -> tally.countMove(name));
+        storm.varyMoves();
         storm.run(this::needsMoreMoves);
+        tally.countCancellations(storm.cancelledMoves());
         ProgramRun.Outcome end = run.finish(ChaosLab.END_TIMEOUT);
         tally.addFailedMoves(name, storm.failedMoves());
         Optional<String> difference = end.differenceFrom(chaosLab.expected(name));

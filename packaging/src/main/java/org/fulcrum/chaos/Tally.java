@@ -20,6 +20,7 @@ final class Tally {
     private final List<String> failedMoves = new ArrayList<>();
     private final long startNanos = System.nanoTime();
     private int moves;
+    private int cancellations;
 
     /** Counters of one program. */
     private static final class Row {
@@ -34,6 +35,11 @@ final class Tally {
     synchronized void countMove(String program) {
         moves++;
         row(program).moves++;
+    }
+
+    /** Counts moves that were cancelled on purpose. */
+    synchronized void countCancellations(int count) {
+        cancellations += count;
     }
 
     /** Returns the number of successful moves. */
@@ -122,10 +128,11 @@ final class Tally {
                 Locale.ROOT, "| %s | %d | %d | %d | %d | %d |%n", name, r.runs, r.moves, r.lost, r.cut, r.diverged)));
         out.append(String.format(
                 Locale.ROOT,
-                "%nSeed %d, %d moves in %d s, %d moves failed, %d divergences.%n",
+                "%nSeed %d, %d moves in %d s, %d moves cancelled, %d moves failed, %d divergences.%n",
                 options.seed(),
                 moves,
                 (System.nanoTime() - startNanos) / 1_000_000_000,
+                cancellations,
                 failedMoves.size(),
                 divergences.size()));
         if (!faults.isEmpty()) {
@@ -143,6 +150,7 @@ final class Tally {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("seed", options.seed());
         all.put("moves", moves);
+        all.put("cancelledMoves", cancellations);
         all.put("faults", faults);
         all.put("programs", rows);
         all.put("failedMoves", failedMoves);

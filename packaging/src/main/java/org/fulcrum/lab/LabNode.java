@@ -83,6 +83,22 @@ public record LabNode(String name, Path root, Duration timeout) {
         return ask(request);
     }
 
+    /** Moves a process with a wanted pause, and waits for the end of the move. */
+    public JsonObject migrate(int pid, String to, Duration pause) {
+        JsonObject request = request("migrate");
+        request.addProperty("process", Integer.toString(pid));
+        request.addProperty("to", to);
+        request.addProperty("pauseMillis", pause.toMillis());
+        return ask(request);
+    }
+
+    /** Cancels the move of a process or a job. Returns whether there was a move to cancel. */
+    public boolean cancel(String program) {
+        JsonObject request = request("cancel");
+        request.addProperty("job", program);
+        return ask(request).get("ok").getAsBoolean();
+    }
+
     /** Gives a job a new home, and waits for the end of the move. The order is never repeated. */
     public JsonObject migrateJob(String id, String to) {
         JsonObject request = request("job-migrate");

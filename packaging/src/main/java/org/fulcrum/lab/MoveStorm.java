@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -19,6 +21,11 @@ public final class MoveStorm {
     private static final Set<String> NORMAL_REFUSALS = Set.of("not-now", "there-already", "unknown-process");
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final int MAX_REFUSALS = 200;
+    private static final long MAX_CANCEL_DELAY_NANOS = 300_000_000;
+
+    /** With a short wanted pause, small programs have rounds too, and are slowed down. */
+    private static final List<Duration> PAUSES =
+            List.of(Duration.ofMillis(1), Duration.ofMillis(20), Duration.ofMillis(20), Duration.ofMillis(300));
 
     private final LabNode home;
     private final int pid;
@@ -29,6 +36,8 @@ public final class MoveStorm {
     private final List<String> failedMoves = new ArrayList<>();
     private List<String> firstTargets = List.of();
     private int refusals;
+    private int cancelledMoves;
+    private boolean varies;
     private boolean ended;
 
     /**
@@ -66,10 +75,34 @@ public final class MoveStorm {
             if (process.isEmpty() || isLost(process.get())) {
                 ended = true;
             } else {
-                recordAnswer(
-                        home.migrate(pid, nextTarget(process.get().get("node").getAsString())));
+                String target = nextTarget(process.get().get("node").getAsString());
+                recordAnswer(varies ? moveWithVariation(target) : home.migrate(pid, target));
             }
         }
+    }
+
+    /** Gives later moves random wanted pauses, and cancels a fifth of them at a random time. */
+    public void varyMoves() {
+        varies = true;
+    }
+
+    private JsonObject moveWithVariation(String target) {
+        Duration pause = PAUSES.get(random.nextInt(PAUSES.size()));
+        long delayNanos = random.nextLong(MAX_CANCEL_DELAY_NANOS);
+        CompletableFuture<Boolean> cancellation = random.nextInt(5) > 0
+                ? CompletableFuture.completedFuture(false)
+                : CompletableFuture.supplyAsync(
+                        () -> home.cancel(Integer.toString(pid)),
+                        CompletableFuture.delayedExecutor(
+                                delayNanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread));
+        JsonObject answer = home.migrate(pid, target, pause);
+        cancellation.join();
+        return answer;
+    }
+
+    /** Returns the number of moves that were cancelled. */
+    public int cancelledMoves() {
+        return cancelledMoves;
     }
 
     /** Never returns the current node. A program that has come home by itself gets a random target instead of home. */
@@ -101,7 +134,13 @@ public final class MoveStorm {
             case "ended" -> ended = true;
             case "refused" ->
                 recordRefusal(answer, result.getAsJsonArray("reasons").asList());
-            default -> failedMoves.add(answer.toString());
+            default -> {
+                if (varies && result.toString().contains("\"cancelled\"")) {
+                    cancelledMoves++;
+                } else {
+                    failedMoves.add(answer.toString());
+                }
+            }
         }
     }
 

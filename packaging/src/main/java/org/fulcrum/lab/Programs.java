@@ -54,7 +54,8 @@ public final class Programs {
             "aliases",
             "spends",
             "reader",
-            "ticks");
+            "ticks",
+            "pages");
 
     /** The JDK that runs this class. The default Java of a machine may be another version without a compiler. */
     private static final String OWN_JDK = System.getProperty("java.home");
@@ -102,6 +103,7 @@ public final class Programs {
             new Program("seals", "$UNTIL | $START ../seals", Start.RUN),
             new Program("clocks", "$UNTIL | $START ../clocks", Start.RUN),
             new Program("aliases", "$UNTIL | $START ../aliases", Start.RUN),
+            new Program("pages", "$UNTIL | $START ../pages 24 400000 400", Start.RUN),
             new Program("ticks", "$UNTIL | $START ../ticks", Start.RUN),
             new Program("spends", "$UNTIL | $START ../spends threads", Start.RUN),
             new Program("node", "$UNTIL | $START node ../events.js ../words.txt", Start.RUN),

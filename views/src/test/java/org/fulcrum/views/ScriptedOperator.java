@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -74,6 +75,11 @@ public final class ScriptedOperator implements Operator {
         ProcessRequest<MoveResult> request = new ProcessRequest<>(process, to, new CompletableFuture<>());
         moveRequests.add(request);
         return request.answer();
+    }
+
+    @Override
+    public CompletableFuture<String> cancel(ProcessKey process) {
+        return CompletableFuture.failedFuture(new OperatorException("not-moving", "no move is in progress"));
     }
 
     @Override

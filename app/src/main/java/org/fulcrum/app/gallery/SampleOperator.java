@@ -104,6 +104,11 @@ final class SampleOperator implements Operator {
     }
 
     @Override
+    public CompletableFuture<String> cancel(ProcessKey process) {
+        return CompletableFuture.failedFuture(new OperatorException("not-moving", "no move is in progress"));
+    }
+
+    @Override
     public CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
         return refuse();
     }

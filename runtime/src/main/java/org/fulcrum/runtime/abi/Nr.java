@@ -520,6 +520,9 @@ public final class Nr {
     /** execveat(2). */
     public static final int EXECVEAT = 322;
 
+    /** userfaultfd(2). */
+    public static final int USERFAULTFD = 323;
+
     /** membarrier(2). */
     public static final int MEMBARRIER = 324;
 

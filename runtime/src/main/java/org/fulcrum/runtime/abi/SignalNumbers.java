@@ -2,6 +2,7 @@ package org.fulcrum.runtime.abi;
 
 /** Numbers, codes and flags of signals (signal(7), sigaction(2), sigaltstack(2)). */
 public final class SignalNumbers {
+    public static final int SIGINT = 2;
     public static final int SIGTRAP = 5;
     public static final int SIGKILL = 9;
     public static final int SIGUSR1 = 10;

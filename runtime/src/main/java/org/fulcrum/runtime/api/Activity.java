@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param result outcome of the move; empty while the move is in progress
  * @param reason reason for which a node ordered the move, as the rest of a sentence about the process; empty when a
  *     person ordered the move itself. See {@link #askedBy}
+ * @param copy progress of the copy while the program runs
  */
 public record Activity(
         long id,
@@ -27,8 +28,41 @@ public record Activity(
         long bytesTotal,
         long ageMillis,
         Optional<MoveResult> result,
-        String reason) {
+        String reason,
+        Copy copy) {
     private static final String ORDER_MARK = " on the order of ";
+
+    /**
+     * The progress of the rounds that copy memory while the program runs.
+     *
+     * @param round number of the current or the last round; 0 if there was none
+     * @param remainingMillis expected time until the end of the move
+     * @param runPercent part of the time in which the program runs; below 100 if it is slowed down
+     */
+    public record Copy(int round, long remainingMillis, int runPercent) {
+        /** The progress of a move without rounds. */
+        public static final Copy NONE = new Copy(0, 0, 100);
+    }
+
+    /** Creates a move without rounds. */
+    public Activity(
+            long id,
+            ProcessKey process,
+            String from,
+            String to,
+            MovePhase phase,
+            long bytesDone,
+            long bytesTotal,
+            long ageMillis,
+            Optional<MoveResult> result,
+            String reason) {
+        this(id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, reason, Copy.NONE);
+    }
+
+    /** Returns a copy of this move with another progress of its rounds. */
+    public Activity with(Copy other) {
+        return new Activity(id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, reason, other);
+    }
 
     /** Returns a reason that also names the person on whose order a node acts. Reports have no other field for this. */
     public static String reasonWithPerson(String reason, String person) {
@@ -43,6 +77,7 @@ public record Activity(
 
     /** Returns a copy of this move with an age increased by {@code millis}. */
     public Activity plusAge(long millis) {
-        return new Activity(id, process, from, to, phase, bytesDone, bytesTotal, ageMillis + millis, result, reason);
+        return new Activity(
+                id, process, from, to, phase, bytesDone, bytesTotal, ageMillis + millis, result, reason, copy);
     }
 }

@@ -9,12 +9,13 @@ import java.util.Optional;
  *     program executes such an instruction there, SIGILL kills the program.
  * @param motive why a node orders the move automatically; empty when a person orders the move
  * @param askedBy person or node that gave the order. The home node sets this value; empty for its own orders
+ * @param timing the wanted pause and the deadline
  */
-public record MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive, String askedBy) {
+public record MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive, String askedBy, MoveTiming timing) {
 
     /** Creates an order that has not reached the home node yet. */
     public MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive) {
-        this(allowsCpuMismatch, motive, "");
+        this(allowsCpuMismatch, motive, "", MoveTiming.DEFAULT);
     }
 
     /** The order of a person, without options: every blocker prevents the move. */
@@ -50,12 +51,17 @@ public record MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive, Stri
 
     /** Returns a copy of this order that allows a target without some instructions that the program possibly uses. */
     public MoveOrder withCpuMismatchAllowed() {
-        return new MoveOrder(true, motive, askedBy);
+        return new MoveOrder(true, motive, askedBy, timing);
     }
 
     /** Returns a copy of this order with the person or node that gave it. */
     public MoveOrder withAskedBy(String asker) {
-        return new MoveOrder(allowsCpuMismatch, motive, asker);
+        return new MoveOrder(allowsCpuMismatch, motive, asker, timing);
+    }
+
+    /** Returns a copy of this order with another timing. */
+    public MoveOrder withTiming(MoveTiming other) {
+        return new MoveOrder(allowsCpuMismatch, motive, askedBy, other);
     }
 
     /** Returns the cause of the ordered move. */

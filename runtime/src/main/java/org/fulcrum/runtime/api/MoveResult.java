@@ -17,7 +17,15 @@ public sealed interface MoveResult {
     }
 
     /** The move failed before the commit. The process continues to run on the node where it was. */
-    record RolledBack(Reason reason) implements MoveResult {}
+    record RolledBack(Reason reason) implements MoveResult {
+        /** Code of the reason if a person has cancelled the move. */
+        public static final String CANCELLED = "cancelled";
+
+        /** Returns whether a person has cancelled the move. */
+        public boolean isCancelled() {
+            return reason.code().equals(CANCELLED);
+        }
+    }
 
     /** The process is lost, because the node with its only live copy is gone. */
     record Lost(Reason reason) implements MoveResult {}

@@ -35,6 +35,14 @@ public interface Operator {
     }
 
     /**
+     * Cancels the move of a process, or of the job that begins with this process. The program continues where it is.
+     * The future may fail with {@link OperatorException}.
+     *
+     * @return the target of the cancelled move
+     */
+    CompletableFuture<String> cancel(ProcessKey process);
+
+    /**
      * Changes what nodes may do with a process. Some changes require the role admin. The future may fail with
      * {@link OperatorException}.
      *

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.api;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -10,8 +11,19 @@ import java.util.stream.Collectors;
  * @param reasons findings, blockers first
  * @param estimatedBytes memory to transfer, bytes
  * @param estimatedPauseMillis expected time during which the program is frozen, milliseconds
+ * @param estimatedTotalMillis expected duration of the whole move, milliseconds; 0 if unknown
  */
-public record Verdict(boolean possible, List<Reason> reasons, long estimatedBytes, double estimatedPauseMillis) {
+public record Verdict(
+        boolean possible,
+        List<Reason> reasons,
+        long estimatedBytes,
+        double estimatedPauseMillis,
+        double estimatedTotalMillis) {
+    /** Creates a verdict without the duration of the whole move. */
+    public Verdict(boolean possible, List<Reason> reasons, long estimatedBytes, double estimatedPauseMillis) {
+        this(possible, reasons, estimatedBytes, estimatedPauseMillis, 0);
+    }
+
     /** Copies the reasons. */
     public Verdict {
         reasons = List.copyOf(reasons);
@@ -32,5 +44,17 @@ public record Verdict(boolean possible, List<Reason> reasons, long estimatedByte
                 .sorted((a, b) -> b.severity().compareTo(a.severity()))
                 .toList();
         return new Verdict(possible, sorted, estimatedBytes, estimatedPauseMillis);
+    }
+
+    /** Returns a copy with the expected duration of the whole move. */
+    public Verdict withTotalMillis(double millis) {
+        return new Verdict(possible, reasons, estimatedBytes, estimatedPauseMillis, millis);
+    }
+
+    /** Returns a copy with one more note. */
+    public Verdict withNote(String code, String text) {
+        List<Reason> all = new ArrayList<>(reasons);
+        all.add(Reason.note(code, text));
+        return new Verdict(possible, all, estimatedBytes, estimatedPauseMillis, estimatedTotalMillis);
     }
 }

@@ -5,10 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.linux.pages.PageScan;
+import org.fulcrum.runtime.linux.pages.PageSelection;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.CapturedProcess;
-import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.wire.MissingFiles;
@@ -23,12 +22,16 @@ public final class CaptureSequence {
      * @param missingFiles returns the paths of those mapped files that the target lacks
      */
     public static CapturedProcess capture(
-            ProcessKey key, StoppedProcess process, Function<List<Vma>, Collection<String>> missingFiles) {
+            ProcessKey key,
+            StoppedProcess process,
+            Function<List<Vma>, Collection<String>> missingFiles,
+            PageSelection.Selector selector) {
         ProcessImage image = Mailboxes.imageForMove(key, process.readImage());
         process.sealMailbox(); // must precede the page scan: senders no longer write to a sealed mailbox
         List<Vma> mappings = image.mappings();
         Map<Vma, Long> whole = MissingFiles.wholeMappings(process.localPid(), mappings, missingFiles.apply(mappings));
-        PageRuns pages = PageScan.changedPages(process.localPid(), mappings, whole);
-        return new CapturedProcess(image, pages, List.copyOf(whole.keySet()), process.usage(image));
+        PageSelection pages = selector.select(process.localPid(), image, whole);
+        return new CapturedProcess(
+                image, pages.unsent(), List.copyOf(whole.keySet()), process.usage(image), pages.kept());
     }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.cluster.codec.ReportBudget;
 import org.fulcrum.runtime.cluster.codec.WireCodec;
@@ -229,7 +230,8 @@ public final class ControlPlane implements AutoCloseable {
                     .sendTo(
                             members,
                             message instanceof NodeReport report
-                                    ? ReportBudget.fit(report).withCommands(ProcessCommand::withoutArguments)
+                                    ? ReportBudget.fit(readableBy(members, report))
+                                            .withCommands(ProcessCommand::withoutArguments)
                                     : message);
             if (message instanceof NodeReport report && !report.observer()) {
                 group.join()
@@ -366,5 +368,13 @@ public final class ControlPlane implements AutoCloseable {
     public void close() {
         requests.close();
         group.join().close();
+    }
+
+    /** A node of release 0.1 would drop a report with the rounds of a move. */
+    private static NodeReport readableBy(List<Address> members, NodeReport report) {
+        boolean hasEarlier = members.stream()
+                .flatMap(member -> NodeAddress.releaseOf(member).stream())
+                .anyMatch(release -> release.maxProtocol() <= NodeRelease.V0_1.maxProtocol());
+        return hasEarlier ? report.withRounds(_ -> Activity.Copy.NONE) : report;
     }
 }

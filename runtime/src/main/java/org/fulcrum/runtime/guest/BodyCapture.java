@@ -2,9 +2,11 @@ package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.capture.CaptureSequence;
 import org.fulcrum.runtime.capture.StoppedProcess;
 import org.fulcrum.runtime.core.residency.HostedBody;
@@ -20,6 +22,9 @@ import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
+import org.fulcrum.runtime.precopy.Precopy;
+import org.fulcrum.runtime.precopy.PrecopyStatus;
+import org.fulcrum.runtime.precopy.RunningProcess;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +40,8 @@ final class BodyCapture {
     private final GuestBodies host;
     private final HostedBody residency;
     private final AtomicReference<@Nullable FrameStream> pages = new AtomicReference<>();
+    private final Precopy precopy = new Precopy();
+    private volatile boolean wantsRounds;
     private volatile @Nullable PageRuns changedPages;
     private volatile int slots;
     private volatile boolean stopped;
@@ -73,9 +80,42 @@ final class BodyCapture {
         pendingCalls.startNanos().forEach(sleeps::setWaitStart);
         host.reached(HostFaultPoint.SOURCE_STOPPED);
         CapturedProcess capture = CaptureSequence.capture(
-                session.context().key(), new StoppedBody(host, body, session, slots, sleeps), mappings -> missing);
+                session.context().key(),
+                new StoppedBody(host, body, session, slots, sleeps),
+                mappings -> missing,
+                precopy.selectorOf(0));
         changedPages = capture.pageRuns();
         command.answer(Frames.IMAGE, ImageCodec.capturedProcess(capture));
+    }
+
+    /** Lets the next or the current {@link #copyWhileRunning} continue, or makes it return soon. */
+    void wantRounds(boolean wanted) {
+        wantsRounds = wanted;
+    }
+
+    /** Copies the memory of the running body in rounds, and reports their progress to the home node. */
+    synchronized void copyWhileRunning(
+            CommandQueue.HomeCommand command, RunningProcess body, Precopy.Connector target, MoveTiming timing)
+            throws IOException {
+        precopy.close();
+        PrecopyStatus last = PrecopyStatus.NONE;
+        if (!Precopy.candidates(List.of(body.localPid()), timing).isEmpty()) {
+            try {
+                last = precopy.run(Map.of(0, body), target, timing, status -> {
+                    command.answer(Frames.PRECOPY_STATUS, status.encode());
+                    return wantsRounds;
+                });
+            } catch (IOException | RuntimeException | Error e) {
+                precopy.close();
+                throw e;
+            }
+        }
+        command.answer(Frames.PRECOPIED, last.encode());
+    }
+
+    /** Ends the tracking of writes. Waits for the end of the rounds, and for a capture. */
+    synchronized void endTracking() {
+        precopy.close();
     }
 
     /** Opens the connection for {@link #sendPages}. */
@@ -128,6 +168,7 @@ final class BodyCapture {
             stopped = false;
             body.tracer().run(session.tracing()::thaw);
         }
+        precopy.close();
         command.answer(Frames.THAWED, new byte[0]);
     }
 

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.linux.body.Vessel;
 import org.fulcrum.runtime.linux.files.BodyFiles;
 import org.fulcrum.runtime.linux.files.UserFiles;
 import org.fulcrum.runtime.linux.measure.NodeMemory;
+import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.Clocks;
@@ -24,6 +25,7 @@ import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
+import org.fulcrum.runtime.precopy.PrecopyReceiver;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.Wire;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Builds the body of a guest that arrives on this node. Creates an empty body while the program still runs elsewhere.
  * Adds the memory and the threads later.
  */
-final class BodyConstruction {
+final class BodyConstruction implements PrecopyReceiver.Target {
     /**
      * Timeout for the connection that transfers the memory pages, in milliseconds. The timeout starts when the memory
      * layout of the body is complete.
@@ -50,6 +52,7 @@ final class BodyConstruction {
     private volatile @Nullable UserFiles userFiles;
     private volatile @Nullable Body body;
     private volatile @Nullable GuestMail mail;
+    private volatile @Nullable PrecopyReceiver precopy;
     private volatile OptionalLong rawLeadNanos = OptionalLong.empty();
     private volatile long clocksSetNanos;
     private volatile long epoch;
@@ -138,6 +141,8 @@ final class BodyConstruction {
                 .map(FileIdentity::path)
                 .toList();
         epoch = p.epoch();
+        PrecopyReceiver receiver = new PrecopyReceiver(host.server(), p.source(), this);
+        precopy = receiver;
         command.answer(
                 Frames.PREPARED,
                 Wire.writer()
@@ -145,6 +150,7 @@ final class BodyConstruction {
                         .putString(reattachToken)
                         .putBytes(Wire.texts(missing))
                         .putLong(System.nanoTime() - clocksSetNanos)
+                        .putString(receiver.token())
                         .payload());
     }
 
@@ -180,18 +186,22 @@ final class BodyConstruction {
 
     /** Returns the image with the mailbox that the body has on this node. */
     CapturedProcess localImage(CapturedProcess sent) throws IOException {
-        return new CapturedProcess(
-                mail().imageForBody(sent.image(), files), sent.pageRuns(), sent.wholeMappings(), sent.usage());
+        return sent.with(mail().imageForBody(sent.image(), files));
     }
 
     /** Lays out the memory of the body, receives the pages and creates the threads. */
     Notifications build(CommandQueue.HomeCommand command, CapturedProcess image) throws IOException {
         Body b = body();
-        admitPages(image.pageRuns().bytes());
+        admit(image.bytes());
         // Each thread needs a slot in the deputy, so the program cannot have more threads while it is away.
         Objects.requireNonNull(group).limitThreads(image.image().scratchSlots());
         try (files) {
-            b.layOut(image.image(), image.pageRuns(), image.wholeMappings(), files);
+            b.layOut(
+                    image.image(),
+                    image.pageRuns(),
+                    image.wholeMappings(),
+                    files,
+                    Objects.requireNonNull(precopy).adopt(0, image));
         }
         host.reached(HostFaultPoint.TARGET_LAID_OUT);
         command.answer(Frames.LAID_OUT, new byte[0]);
@@ -204,8 +214,17 @@ final class BodyConstruction {
         return b.complete(image.image(), image.usage(), mail().hasMailbox(), rawLeadNanos);
     }
 
+    @Override
+    public StagedMemory stage(int id) throws IOException {
+        if (id != 0) {
+            throw new IOException("a body is only one process");
+        }
+        return body().stage();
+    }
+
     /** Raises the promise if the program has grown since the home node last knew its size. */
-    private void admitPages(long bytes) throws IOException {
+    @Override
+    public void admit(long bytes) throws IOException {
         if (!promise.raise(bytes, () -> NodeMemory.availableBytes() - GuestBodies.SPARE_BYTES)) {
             throw new IOException(String.format(
                     Locale.ROOT, "the program now has %.0f MB, and this node has too little free memory", bytes / 1e6));
@@ -259,8 +278,12 @@ final class BodyConstruction {
         }
     }
 
-    /** Closes the stream of the memory pages, now or when it opens. */
+    /** Closes the streams of the memory pages, now or when they open. */
     void closePages() {
+        PrecopyReceiver receiver = precopy;
+        if (receiver != null) {
+            receiver.close();
+        }
         CompletableFuture<?> unusedClosing = pagesStream.thenAccept(FrameStream::close);
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.guest.link.CommandQueue;
@@ -15,6 +16,7 @@ import org.fulcrum.runtime.guest.pending.CallMeter;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
 import org.fulcrum.runtime.guest.pending.ThreadIds;
 import org.fulcrum.runtime.guest.running.BodyContext;
+import org.fulcrum.runtime.guest.running.CopiedBody;
 import org.fulcrum.runtime.guest.running.NotificationLoop;
 import org.fulcrum.runtime.guest.running.Session;
 import org.fulcrum.runtime.linux.body.Body;
@@ -25,6 +27,8 @@ import org.fulcrum.runtime.linux.state.ResourceLimits;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.HomecomingCause;
+import org.fulcrum.runtime.precopy.Precopy;
+import org.fulcrum.runtime.precopy.WriteSampler;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -101,6 +105,7 @@ public final class GuestBody implements LinkedBody {
             }
             case Frames.STOP -> {
                 List<String> missing = Wire.texts(stream.reader());
+                capture.wantRounds(false);
                 if (residency.stop(connectionNumber)) {
                     commands.enqueue(
                             "capture", command, () -> capture.stopAndCapture(command, body(), session(), missing));
@@ -113,12 +118,21 @@ public final class GuestBody implements LinkedBody {
                 String token = r.string(StreamServer.MAX_TOKEN_BYTES);
                 commands.enqueue("connection for the memory", command, () -> {
                     session().mappingWatch().beforeMove();
+                    capture.endTracking();
                     capture.connectPages(command, peer, port, token);
                 });
             }
+            case Frames.PRECOPY -> copyWhileRunning(command, stream.reader());
+            case Frames.MEASURE ->
+                commands.runInParallel(
+                        "measuring the memory",
+                        stream,
+                        () -> stream.send(
+                                Frames.MEASURED, 0, WriteSampler.encode(WriteSampler.measure(List.of(localPid())))));
             case Frames.SEND_PAGES ->
                 commands.enqueue("page transfer", command, () -> capture.sendPages(command, body()));
             case Frames.THAW -> {
+                capture.wantRounds(false);
                 session().emptyPolls().clear(); // the home node may have stopped watching these polls
                 int stops = residency.stopCount();
                 home.requests().noteFailure(System.nanoTime());
@@ -137,6 +151,25 @@ public final class GuestBody implements LinkedBody {
             }
             default -> throw new IOException("unexpected frame of type " + stream.type());
         }
+    }
+
+    private void copyWhileRunning(CommandQueue.HomeCommand command, FrameReader r) throws IOException {
+        String peer = r.string(256);
+        int port = r.int32();
+        String token = r.string(StreamServer.MAX_TOKEN_BYTES);
+        MoveTiming timing = new MoveTiming(r.int64(), r.int64());
+        Precopy.Connector target = () -> host.server().client().open(peer, port, token, Frames.PURPOSE_PRECOPY);
+        capture.wantRounds(true);
+        commands.enqueue(
+                "copy of the memory",
+                command,
+                () -> capture.copyWhileRunning(command, new CopiedBody(body(), session()), target, timing));
+    }
+
+    @Override
+    public void lineBroke() {
+        capture.wantRounds(false);
+        commands.enqueue("end of the copy", new CommandQueue.HomeCommand(home.stream(), 0), capture::endTracking);
     }
 
     private Session session() {
@@ -304,6 +337,7 @@ public final class GuestBody implements LinkedBody {
         }
         construction.closePages();
         capture.closePages();
+        lineBroke();
         host.removeGuest(this);
     }
 }

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest;
 
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +28,7 @@ public final class MemoryPromises {
     public final class Promise implements AutoCloseable {
         private volatile long bytes;
         private volatile OptionalLong expiresNanos;
-        private volatile int pid;
+        private volatile List<Integer> pids = List.of();
 
         private Promise(long bytes, OptionalLong expiresNanos) {
             this.bytes = bytes;
@@ -43,11 +44,16 @@ public final class MemoryPromises {
 
         /** Names the process that receives the memory. */
         public void takenBy(int receiver) {
-            pid = receiver;
+            takenBy(List.of(receiver));
+        }
+
+        /** Names the processes that receive the memory. */
+        public void takenBy(List<Integer> receivers) {
+            pids = receivers;
         }
 
         /** Raises the promise to {@code needed} bytes, if the memory that is not promised yet suffices. */
-        boolean raise(long needed, LongSupplier availableBytes) {
+        public boolean raise(long needed, LongSupplier availableBytes) {
             synchronized (MemoryPromises.this) {
                 if (needed > bytes && needed - bytes > unpromised(availableBytes)) {
                     return false;
@@ -58,7 +64,9 @@ public final class MemoryPromises {
         }
 
         private long outstandingBytes() {
-            return Math.max(0, bytes - (pid == 0 ? 0 : residentBytes.applyAsLong(pid)));
+            return Math.max(
+                    0,
+                    bytes - pids.stream().mapToLong(residentBytes::applyAsLong).sum());
         }
 
         private boolean hasExpired() {

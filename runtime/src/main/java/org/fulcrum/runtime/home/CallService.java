@@ -86,9 +86,7 @@ final class CallService implements AutoCloseable {
 
     /** Removes the files from the deputy that the body has unmapped. */
     void unmapUnusedFiles(BodyLayout body) {
-        mappedFiles.unmapUnused(
-                body,
-                v -> deputy.mirrors().controlBlocks().unmapByListener(deputy.listenerSlot(), deputy.listenerTid(), v));
+        mappedFiles.unmapUnused(body, deputy.listenerCalls()::unmap);
     }
 
     /** Returns the calls that mirrors are executing. */

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveOrder;
@@ -15,6 +16,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.core.balance.MoveLimits;
 import org.fulcrum.runtime.guest.pending.CallTotals;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
@@ -96,9 +98,21 @@ public interface Engine {
      * Runs the preflight of a move, which changes nothing.
      *
      * @param node the target node; if empty, only the checks that do not depend on a target are made
+     * @param measures whether to measure how fast the process writes, which takes 0.2 s
      * @throws OperatorException {@code unknown-process}, {@code unknown-node}
      */
-    Verdict explain(int pid, Optional<String> node) throws OperatorException;
+    Verdict explain(int pid, Optional<String> node, boolean measures) throws OperatorException;
+
+    /**
+     * Cancels the move of a process, or of the job that begins with this process. Returns the target of that move.
+     *
+     * @param isOperator whether the caller may also cancel a move that a node needs, as in a drain
+     * @throws OperatorException {@code not-moving}, {@code too-late}, {@code not-now}, {@code not-root}
+     */
+    String cancel(int pid, String by, boolean isOperator) throws OperatorException;
+
+    /** Sets the source of the policy's limits for moves. */
+    void setLimits(Supplier<MoveLimits> limits);
 
     /**
      * Returns whether a managed process has more rights than its user: setuid, setgid or capabilities. Only

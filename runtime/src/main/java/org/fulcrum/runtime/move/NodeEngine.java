@@ -6,22 +6,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.core.balance.MoveLimits;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.linux.body.KernelProbe;
@@ -47,12 +48,13 @@ import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Admission;
 import org.fulcrum.runtime.move.rules.EngineSettings;
 import org.fulcrum.runtime.move.rules.Finding;
-import org.fulcrum.runtime.move.rules.PauseEstimate;
+import org.fulcrum.runtime.move.rules.MoveEstimate;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.steps.Examination;
 import org.fulcrum.runtime.move.steps.FaultPoints;
 import org.fulcrum.runtime.move.steps.FileComparisons;
+import org.fulcrum.runtime.move.steps.MoveActivities;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.move.steps.MoveProgress;
 import org.fulcrum.runtime.move.steps.Moves;
@@ -69,7 +71,6 @@ import org.slf4j.LoggerFactory;
 /** The engine of a real node. Each move runs on its own thread. All other methods run on the caller's thread. */
 public final class NodeEngine implements Engine {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEngine.class);
-    private static final int MAX_ACTIVITIES = 64;
 
     private final EngineSettings settings;
     private final StreamServer server;
@@ -87,9 +88,8 @@ public final class NodeEngine implements Engine {
     private final Examination examination;
     private final MovePerformer performer;
     private final NodeJobMoves jobMoves;
-    private final ConcurrentLinkedDeque<MoveProgress> activities = new ConcurrentLinkedDeque<>();
-    private final AtomicLong moveIds = new AtomicLong();
-    private final PauseEstimate pauseEstimate = new PauseEstimate();
+    private final MoveActivities activities = new MoveActivities(this::notifyListener);
+    private final MoveEstimate estimate = new MoveEstimate();
     private volatile Consumer<Engine> changeListener = e -> {};
     private volatile Consumer<ProcessKey> descendantListener = key -> {};
     private volatile BiConsumer<String, MoveResult> moveListener = (cause, result) -> {};
@@ -114,8 +114,12 @@ public final class NodeEngine implements Engine {
         MoveContext context = new MoveContext(journal, faults, mailboxes, hashes, server, guestBodies.promises());
         processes = new ManagedProcesses(
                 settings.nodeName(), journal, mailboxes, this::notifyListener, key -> descendantListener.accept(key));
-        IntFunction<CompletableFuture<MoveResult>> bringHome = pid ->
-                move(pid, settings.nodeName(), MoveOrder.PLAIN, processes.isPrivileged(pid), MoveCause.HOMECOMING);
+        IntFunction<CompletableFuture<MoveResult>> bringHome = pid -> move(
+                pid,
+                settings.nodeName(),
+                MoveOrder.PLAIN.withTiming(MoveTiming.AT_ONCE),
+                processes.isPrivileged(pid),
+                MoveCause.HOMECOMING);
         engineStop = new EngineStop(processes, guestBodies, bringHome);
         HostEvents hostEvents = new HostEvents(
                 processes,
@@ -123,10 +127,18 @@ public final class NodeEngine implements Engine {
                         ? engineStop.forceHome(process)
                         : bringHome.apply(process.pid()));
         Recovery recovery = new Recovery(context, processes, hostEvents);
-        examination = new Examination(settings, peers, pauseEstimate, fileComparisons, processes::awayCount);
+        examination = new Examination(settings, peers, estimate, fileComparisons, processes::awayCount);
         Moves moves = new Moves(context, settings.streamAddress(), hostEvents);
         performer = new MovePerformer(moves, examination, recovery, processes);
-        jobMoves = new NodeJobMoves(settings, context, admission, processes, pauseEstimate, bringHome);
+        jobMoves = new NodeJobMoves(
+                settings,
+                context,
+                admission,
+                processes,
+                estimate,
+                activities,
+                pid -> move(
+                        pid, settings.nodeName(), MoveOrder.PLAIN, processes.isPrivileged(pid), MoveCause.HOMECOMING));
         recovery.run(); // a recovered body may ask to come home at once, which needs the performer
         postOffice = new PostOffice(
                 settings.nodeName(), settings.streamAddress(), mailboxes, server, new MailRoutes(peers, processes));
@@ -208,8 +220,18 @@ public final class NodeEngine implements Engine {
     }
 
     @Override
-    public Verdict explain(int pid, Optional<String> node) throws OperatorException {
-        return examination.verdict(processes.get(pid), node);
+    public Verdict explain(int pid, Optional<String> node, boolean measures) throws OperatorException {
+        return examination.verdict(processes.get(pid), node, activities.complete(MoveTiming.DEFAULT), measures);
+    }
+
+    @Override
+    public String cancel(int pid, String by, boolean isOperator) throws OperatorException {
+        return activities.cancel(pid, by, isOperator);
+    }
+
+    @Override
+    public void setLimits(Supplier<MoveLimits> limits) {
+        activities.setLimits(limits);
     }
 
     @Override
@@ -275,9 +297,7 @@ public final class NodeEngine implements Engine {
             return refused("not-now", process(pid) + " cannot be moved now: " + e.getMessage());
         }
         String why = order.motive().map(MoveOrder.Motive::reason).orElse("");
-        MoveProgress progress = new MoveProgress(
-                moveIds.incrementAndGet(), process.key(), process.node(), node, why, this::notifyListener);
-        addActivity(progress);
+        MoveProgress progress = activities.begin(process.key(), process.node(), node, why, cause, order.timing());
         CompletableFuture<MoveResult> result = new CompletableFuture<>();
         ManagedProcess moving = process;
         try {
@@ -301,8 +321,8 @@ public final class NodeEngine implements Engine {
     private void report(
             ManagedProcess process, MoveProgress progress, MoveOrder order, MoveCause cause, MoveResult outcome) {
         progress.finish(outcome);
-        if (outcome instanceof MoveResult.Moved moved) {
-            pauseEstimate.addMove(moved.cost().bytes(), moved.cost().frozenMillis());
+        if (outcome.succeeded()) {
+            estimate.addMove(progress.figures());
         }
         Activity activity = progress.snapshot();
         LOG.info(
@@ -323,14 +343,6 @@ public final class NodeEngine implements Engine {
         return CompletableFuture.completedFuture(new MoveResult.Refused(List.of(Reason.blocker(code, text))));
     }
 
-    private void addActivity(MoveProgress progress) {
-        activities.addFirst(progress);
-        while (activities.size() > MAX_ACTIVITIES) {
-            activities.pollLast();
-        }
-        notifyListener();
-    }
-
     @Override
     public Reservation.Reply reserve(Reservation.Request request) {
         return admission.answer(request);
@@ -348,7 +360,7 @@ public final class NodeEngine implements Engine {
 
     @Override
     public List<Activity> activities() {
-        return activities.stream().map(MoveProgress::snapshot).toList();
+        return activities.list();
     }
 
     @Override
@@ -388,6 +400,7 @@ public final class NodeEngine implements Engine {
     @Override
     public void stop(boolean ownStayAway) {
         warmUp.ifPresent(WarmUp::close);
+        activities.hurryAll();
         jobMoves.close();
         admission.setGuestRefusal(Optional.of(settings.nodeName() + " is stopping"));
         engineStop.run(ownStayAway);

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
@@ -57,6 +58,7 @@ final class WarmUp implements AutoCloseable {
     /** Max number of rounds. More than 8 rounds, or more than 8 s, make later moves no faster. */
     private static final int MAX_ROUNDS = 8;
 
+    private static final MoveTiming ROUNDS_FOR_ANY_SIZE = MoveTiming.ofPause(1);
     private static final long BUDGET_MILLIS = 8_000;
     private static final long CALLS_PER_STAY = 200;
     private static final long CALLS_TIMEOUT_MILLIS = 1_000;
@@ -185,7 +187,8 @@ final class WarmUp implements AutoCloseable {
 
         private void moveTo(String node) throws IOException, ResidencyMachine.OrderRefusedException {
             process.beginMove(node);
-            MoveProgress progress = new MoveProgress(1, process.key(), process.node(), node, "", () -> {});
+            MoveProgress progress =
+                    new MoveProgress(1, process.key(), process.node(), node, "", ROUNDS_FOR_ANY_SIZE, () -> {});
             ManagedProcess.Away away = process.away();
             MoveResult result = node.equals(HOME) && away != null
                     ? moves.toHome(process, away, progress)

@@ -17,7 +17,7 @@ import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.config.ProgramDirectory;
 import org.fulcrum.runtime.node.config.StartCheck;
-import org.fulcrum.runtime.node.service.RestartSignal;
+import org.fulcrum.runtime.node.service.CaughtSignal;
 import org.fulcrum.runtime.node.service.ServiceState;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.security.Credentials;
@@ -56,7 +56,7 @@ public final class Main {
                                 LogEvent.NODE_LIMITED,
                                 "cannot raise the runtime's priority without CAP_SYS_NICE; moves take longer on a crowded node");
             }
-            CountDownLatch restart = RestartSignal.listen();
+            CountDownLatch restart = CaughtSignal.listen(CaughtSignal.RESTART);
             Node node = start(liveConfig, credentials);
             ServiceState.ready("node " + config.name() + " of cluster " + config.cluster());
             restart.await();

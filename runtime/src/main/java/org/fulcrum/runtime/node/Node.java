@@ -217,6 +217,7 @@ public final class Node implements AutoCloseable {
         Optional<DecisionLog> decisionLog = Optional.empty();
         try {
             decisionLog = DecisionLog.of(config);
+            engine.setLimits(() -> membership.policy().parameters().limits());
             PeerEstimates peerEstimates = new PeerEstimates(Node::nowMillis, requests::exchangesProgramsWith);
             MoveOrders moves = new RootMoveOrders(config.name(), engine, requests, peerEstimates);
             ProcessSender sender = new ProcessSender(moves, peerEstimates);

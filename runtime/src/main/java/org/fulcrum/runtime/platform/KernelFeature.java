@@ -28,6 +28,12 @@ public enum KernelFeature {
     LISTENER_END("listener-end", "6.11", Need.FASTER, "without it, each forwarded call needs one more system call"),
     /** The request PAGEMAP_SCAN, which finds changed pages. */
     PAGEMAP_SCAN("pagemap-scan", "6.7", Need.FASTER, "without it, moves take longer"),
+    /** A way to find the pages that a running program writes: {@link #WRITE_PROTECTION}, or soft-dirty bits. */
+    WRITE_TRACKING(
+            "write-tracking", "3.11", Need.FASTER, "without it, a program is frozen while its whole memory is copied"),
+    /** Asynchronous write protection of userfaultfd(2), together with {@link #PAGEMAP_SCAN}. */
+    WRITE_PROTECTION(
+            "write-protection", "6.7", Need.FASTER, "without it, a move stops the program briefly in each round"),
     /** A vdso(7) whose functions guests can use directly. */
     VDSO("vdso", "5.0", Need.FASTER, "without it, guests read the clocks through a copy of their home node's vdso"),
     /** The request PR_TIMER_CREATE_RESTORE_IDS, which creates a timer with a given number. */

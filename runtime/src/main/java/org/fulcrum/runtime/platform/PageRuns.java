@@ -2,6 +2,7 @@ package org.fulcrum.runtime.platform;
 
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -94,6 +95,72 @@ public final class PageRuns implements Iterable<PageRun> {
             union.add(i == 0 ? starts[i] : Math.max(starts[i], ends[i - 1]), ends[i]);
         }
         return union.build();
+    }
+
+    /** Returns whether each range lies behind the previous one. */
+    public boolean isSorted() {
+        long end = 0;
+        for (PageRun run : this) {
+            if (run.start() < end) {
+                return false;
+            }
+            end = run.end();
+        }
+        return true;
+    }
+
+    /** Returns the pages that are not in another sequence. Both sequences must be sorted by address. */
+    public PageRuns minus(PageRuns other) {
+        return select(other, false);
+    }
+
+    /** Returns the pages that are also in another sequence. Both sequences must be sorted by address. */
+    public PageRuns intersect(PageRuns other) {
+        return select(other, true);
+    }
+
+    private PageRuns select(PageRuns other, boolean inOther) {
+        Builder selected = new Builder();
+        Iterator<PageRun> others = other.iterator();
+        PageRun next = new PageRun(0, 0);
+        for (PageRun run : this) {
+            for (long at = run.start(); at < run.end(); ) {
+                while (next.end() <= at) {
+                    next = others.hasNext() ? others.next() : new PageRun(Long.MAX_VALUE, Long.MAX_VALUE);
+                }
+                boolean isInside = next.start() <= at;
+                long end = Math.min(run.end(), isInside ? next.end() : next.start());
+                if (isInside == inOther) {
+                    selected.add(at, end);
+                }
+                at = end;
+            }
+        }
+        return selected.build();
+    }
+
+    /** Returns the pages that are in this or another sequence. Both sequences must be sorted by address. */
+    public PageRuns plus(PageRuns other) {
+        Builder all = new Builder();
+        Iterator<PageRun> added = other.minus(this).iterator();
+        PageRun next = added.hasNext() ? added.next() : null;
+        for (PageRun run : this) {
+            for (; next != null && next.start() < run.start(); next = added.hasNext() ? added.next() : null) {
+                all.add(next.start(), next.end());
+            }
+            all.add(run.start(), run.end());
+        }
+        for (; next != null; next = added.hasNext() ? added.next() : null) {
+            all.add(next.start(), next.end());
+        }
+        return all.build();
+    }
+
+    /** Returns the pages of mappings that are sorted by address. */
+    public static PageRuns ofMappings(List<Vma> mappings) {
+        Builder builder = new Builder();
+        mappings.forEach(v -> builder.add(v.start(), v.end()));
+        return builder.build();
     }
 
     /** Returns whether each page of another sequence is also in this sequence. */

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeAvailability.Order;
 import org.fulcrum.runtime.api.NodeAvailability.State;
@@ -363,9 +364,14 @@ public final class NodeDrain implements AutoCloseable {
                 : Activity.reasonWithPerson(step.cause().phrase(), availability.orderedBy());
         LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}; {}", key, step.to(), why, step.reasons());
         ProcessView process = NodeViews.processView(key, inputs.site(), 0, step.bytes(), 1, false);
+        // The runtime of a stopping node has little time.
+        MoveTiming timing = stopping
+                ? MoveTiming.AT_ONCE
+                : MoveTiming.before(
+                        jobOrder.flatMap(JobDrainOrder::deadline), 1.0 / Math.max(1, availability.remaining()));
         // The order is given inside a future, so that an exception ends the attempt too.
         CompletableFuture<?> unusedEnd = CompletableFuture.completedFuture(process)
-                .thenCompose(p -> sender.send(p, step.to(), new MoveOrder.Motive(MoveCause.DRAIN, why, 0, 1)))
+                .thenCompose(p -> sender.send(p, step.to(), new MoveOrder.Motive(MoveCause.DRAIN, why, 0, 1), timing))
                 .whenComplete((result, failed) -> {
                     String failure = failed != null ? messageOf(failed) : result.succeeded() ? "" : result.describe();
                     synchronized (this) {

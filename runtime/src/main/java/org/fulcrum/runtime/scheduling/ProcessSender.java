@@ -3,6 +3,7 @@ package org.fulcrum.runtime.scheduling;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.core.balance.ProcessView;
 
 /**
@@ -14,8 +15,15 @@ import org.fulcrum.runtime.core.balance.ProcessView;
 public record ProcessSender(MoveOrders moves, PeerEstimates estimates) {
     /** Orders the move of a process to a node. The estimates are up to date when the returned future is complete. */
     CompletableFuture<MoveResult> send(ProcessView process, String to, MoveOrder.Motive motive) {
+        return send(process, to, motive, MoveTiming.DEFAULT);
+    }
+
+    CompletableFuture<MoveResult> send(ProcessView process, String to, MoveOrder.Motive motive, MoveTiming timing) {
         estimates.sending(to, process);
-        return moves.move(NodeViews.processKey(process.id()), to, MoveOrder.automatic(motive))
+        return moves.move(
+                        NodeViews.processKey(process.id()),
+                        to,
+                        MoveOrder.automatic(motive).withTiming(timing))
                 .whenComplete((result, failed) -> {
                     if (result instanceof MoveResult.Moved) {
                         estimates.sent(to, process);

@@ -38,7 +38,7 @@ public record RootMoveOrders(String self, Engine engine, NodeRequests requests, 
             return requests.explain(process.home(), process.pid(), Optional.of(node), Caller.runtimeOf(self));
         }
         try {
-            return CompletableFuture.completedFuture(engine.explain(process.pid(), Optional.of(node)));
+            return CompletableFuture.completedFuture(engine.explain(process.pid(), Optional.of(node), false));
         } catch (OperatorException gone) {
             return CompletableFuture.failedFuture(gone);
         }

@@ -8,6 +8,7 @@ public enum Action {
     VIEW(Role.VIEWER, "see the cluster"),
     EXPLAIN(Role.OWNER, "examine a program"),
     MIGRATE(Role.OWNER, "move a program"),
+    CANCEL(Role.OWNER, "cancel a move"),
     CLASS(Role.OWNER, "change the terms of a program"),
     ADOPT(Role.OWNER, "let Fulcrum manage a program"),
     RUN(Role.OWNER, "start a program"),

@@ -38,6 +38,12 @@ public final class Frames {
     /** Home to host: connect to the node that will receive the pages, while the body still runs. */
     public static final int CONNECT_PAGES = 17;
 
+    /** Home to host: copy the memory of the running body in rounds, until they end or {@link #STOP} arrives. */
+    public static final int PRECOPY = 18;
+
+    /** Home to host: measure how the body uses its memory. This is no order, and has no number. */
+    public static final int MEASURE = 19;
+
     /** Home to host: result of a forwarded call. */
     public static final int CALL_RESULT = 20;
 
@@ -122,6 +128,15 @@ public final class Frames {
     /** Host to home: the mappings of the body, after the program has unmapped a file. */
     public static final int MAPPINGS = 58;
 
+    /** Host to home: the progress of {@link #PRECOPY}. */
+    public static final int PRECOPY_STATUS = 59;
+
+    /** Host to home: the rounds of {@link #PRECOPY} have ended. Contains their last status. */
+    public static final int PRECOPIED = 60;
+
+    /** Host to home: the answer to {@link #MEASURE}. */
+    public static final int MEASURED = 61;
+
     /** Host to home: the program has read bytes of {@link #READ_AHEAD}, so the offset of the file must advance. */
     public static final int FILE_OFFSET = 70;
 
@@ -145,6 +160,9 @@ public final class Frames {
 
     /** Purpose of a connection: the move of a job. Needs the certificate of a node of the site, but no ticket. */
     public static final int PURPOSE_JOB_MOVE = 7;
+
+    /** Purpose of a connection: pages of a program that still runs. One move may have several such connections. */
+    public static final int PURPOSE_PRECOPY = 8;
 
     private Frames() {}
 }

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.fulcrum.postal.codec.FrameException;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
+import org.fulcrum.runtime.platform.AreaPages;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -33,6 +34,9 @@ public final class ImageCodec {
             ImageFields.mappings(w, captured.wholeMappings());
         });
         sections.put(ImageSection.USAGE, w -> ImageFields.processUsage(w, captured.usage()));
+        if (!captured.kept().areas().isEmpty()) {
+            sections.put(ImageSection.KEPT_PAGES, w -> AreaFields.write(w, captured.kept()));
+        }
         return ImageSections.encode(sections);
     }
 
@@ -46,10 +50,13 @@ public final class ImageCodec {
         ProcessUsage usage = sections.has(ImageSection.USAGE)
                 ? ImageFields.processUsage(sections.open(ImageSection.USAGE))
                 : ProcessUsage.NONE;
+        AreaPages kept = sections.has(ImageSection.KEPT_PAGES)
+                ? AreaFields.read(sections.open(ImageSection.KEPT_PAGES))
+                : AreaPages.NONE;
         FrameReader pages = sections.open(ImageSection.PAGES);
         try {
             return new CapturedProcess(
-                    image, PageRuns.decode(pages.bytes(MAX_BYTES)), ImageFields.mappings(pages), usage);
+                    image, PageRuns.decode(pages.bytes(MAX_BYTES)), ImageFields.mappings(pages), usage, kept);
         } catch (IllegalArgumentException e) {
             throw ImageFields.invalidPages(e);
         }

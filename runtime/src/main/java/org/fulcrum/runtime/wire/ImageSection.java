@@ -11,7 +11,8 @@ enum ImageSection {
     OPEN_MEMORY(7, true),
     SETTINGS(8, true),
     PAGES(9, true),
-    USAGE(10, false);
+    USAGE(10, false),
+    KEPT_PAGES(11, true);
 
     final int tag;
     /** Whether a reader that does not know the section must refuse the image. */

@@ -8,6 +8,7 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.platform.AreaPages;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.PageRuns;
@@ -31,7 +32,7 @@ final class Release01Frames implements HostFrames {
                 .withOpenMemory(ImageFields.allOpenMemory(r))
                 .withSettings(ImageFields.settings(r));
         r.requireEnd();
-        return new CapturedProcess(image, state.pageRuns(), state.wholeMappings(), usage);
+        return new CapturedProcess(image, state.pageRuns(), state.wholeMappings(), usage, AreaPages.NONE);
     }
 
     /** Release 0.1 sends all pages in the order of the image's list, without a header. */

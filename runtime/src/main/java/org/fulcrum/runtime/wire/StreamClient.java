@@ -58,7 +58,9 @@ public final class StreamClient {
     /** Returns whether this end lets a stream continue without encryption after it is open. Both ends must agree. */
     boolean mayEndTls(FrameStream stream, int purpose) {
         return !protectsAll
-                && (purpose == Frames.PURPOSE_PAGES || purpose == Frames.PURPOSE_MAIL)
+                && (purpose == Frames.PURPOSE_PAGES
+                        || purpose == Frames.PURPOSE_PRECOPY
+                        || purpose == Frames.PURPOSE_MAIL)
                 && stream.peer()
                         .filter(peer -> peer.site().equals(credentials.self().site()))
                         .isPresent();

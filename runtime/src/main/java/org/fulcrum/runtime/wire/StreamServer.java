@@ -117,13 +117,9 @@ public final class StreamServer implements AutoCloseable {
         return Tickets.token(tickets.add(Ticket.once(purpose, Optional.of(holder), lifeMillis, acceptor)), self());
     }
 
-    /**
-     * Returns a token with which a home node can reconnect to a body, until {@link #revokeToken} is called. The token
-     * only selects the body. The home node's certificate is the permission.
-     */
-    public String issueReattachToken(Identity home, Acceptor acceptor) {
-        return Tickets.token(
-                tickets.add(new Ticket(Frames.PURPOSE_REATTACH, Optional.of(home), 0, true, acceptor)), self());
+    /** Returns the token of a ticket with which the holder can connect again and again, until {@link #revokeToken}. */
+    public String issueLastingToken(int purpose, Identity holder, Acceptor acceptor) {
+        return Tickets.token(tickets.add(new Ticket(purpose, Optional.of(holder), 0, true, acceptor)), self());
     }
 
     /**

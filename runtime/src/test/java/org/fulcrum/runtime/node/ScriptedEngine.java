@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCost;
@@ -22,6 +23,7 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.core.balance.MoveLimits;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
@@ -165,7 +167,15 @@ public final class ScriptedEngine implements Engine {
     }
 
     @Override
-    public Verdict explain(int pid, Optional<String> node) throws OperatorException {
+    public String cancel(int pid, String by, boolean isOperator) throws OperatorException {
+        throw new OperatorException("not-moving", "no move of process " + pid + " is in progress");
+    }
+
+    @Override
+    public void setLimits(Supplier<MoveLimits> limits) {}
+
+    @Override
+    public Verdict explain(int pid, Optional<String> node, boolean measures) throws OperatorException {
         List<Reason> reasons = node.isEmpty()
                 ? List.of()
                 : peers.reserve(node.get(), request(pid)).reasons();

@@ -95,7 +95,7 @@ class StreamServerTest {
 
     @Test
     void onlyTheCertificateOfTheHomeNodeReattaches() throws Exception {
-        String token = server.issueReattachToken(HOLDER.self(), accepted::add);
+        String token = server.issueLastingToken(Frames.PURPOSE_REATTACH, HOLDER.self(), accepted::add);
         assertOnlyHolderConnects(token, Frames.PURPOSE_REATTACH);
         open(
                 Credentials.of(KEY, HOLDER.self()),

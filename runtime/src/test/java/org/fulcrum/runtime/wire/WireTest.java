@@ -22,9 +22,11 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.platform.AreaPages;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.HomecomingCause;
+import org.fulcrum.runtime.platform.MemoryArea;
 import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRun;
@@ -88,7 +90,10 @@ class WireTest {
                 image,
                 PageRuns.of(new PageRun(0x1000, 0x2000)),
                 List.of(code),
-                new ProcessUsage(used, Map.of(57, used.plus(used)), new MemoryPeaks(11, 10)));
+                new ProcessUsage(used, Map.of(57, used.plus(used)), new MemoryPeaks(11, 10)),
+                new AreaPages(
+                        List.of(new MemoryArea(0x2000, 0x9000, VmaFlag.HUGE.bit())),
+                        PageRuns.of(new PageRun(0x3000, 0x5000))));
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.fulcrum.views.kit;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.kit.data.Formats;
 
@@ -17,6 +18,15 @@ public final class MoveProgress {
 
     /** Returns the current step and the amount of memory sent, for example {@code streaming, 1.00 of 4.00 MiB}. */
     public static String text(Activity move) {
+        Activity.Copy copy = move.copy();
+        if (copy.round() > 0 && move.phase() == MovePhase.STREAM) {
+            return "round %d, %s, %s left%s"
+                    .formatted(
+                            copy.round(),
+                            Formats.bytesOf(move.bytesDone(), move.bytesTotal()),
+                            Formats.millis((double) copy.remainingMillis()),
+                            copy.runPercent() < 100 ? ", slowed down" : "");
+        }
         String phase = Formats.phase(move.phase());
         return move.bytesTotal() <= 0 ? phase : phase + ", " + Formats.bytesOf(move.bytesDone(), move.bytesTotal());
     }

@@ -28,7 +28,7 @@ public final class ReportBudget {
     private static final int HOME_NUMBER_BYTES = 104;
     private static final int GUEST_NUMBER_BYTES = 80;
     private static final int MOVE_NUMBER_BYTES = 32;
-    private static final int ACTIVITY_NUMBER_BYTES = 64;
+    private static final int ACTIVITY_NUMBER_BYTES = 74;
 
     private ReportBudget() {}
 

@@ -14,7 +14,10 @@ import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.platform.NodeReading;
 
-/** Layout of {@link NodeReport} and its parts on the wire, version 7. */
+/**
+ * Layout of {@link NodeReport} and its parts on the wire. Version 8 appends the rounds of moves. A report without
+ * rounds keeps version 7, which release 0.1 reads.
+ */
 final class ReportLayout {
     private static final List<Residency> RESIDENCIES = List.of(Residency.values());
     private static final List<MovePhase> PHASES = List.of(MovePhase.values());
@@ -25,7 +28,8 @@ final class ReportLayout {
     private ReportLayout() {}
 
     static MessageLayout<NodeReport> layout() {
-        return new MessageLayout<>(7, ReportLayout::write, ReportLayout::read);
+        return new MessageLayout<>(
+                7, 8, r -> r.hasRounds() ? 8 : 7, ReportLayout::write, (in, version) -> read(in, version == 8));
     }
 
     static MessageLayout<ControlMessage.ListsQuestion> listsQuestion() {
@@ -36,11 +40,13 @@ final class ReportLayout {
     static MessageLayout<ControlMessage.ListsAnswer> listsAnswer() {
         return new MessageLayout<>(
                 1,
+                2,
+                m -> m.report().hasRounds() ? 2 : 1,
                 (out, m) -> {
                     out.writeLong(m.id());
                     write(out, m.report());
                 },
-                in -> new ControlMessage.ListsAnswer(in.readLong(), read(in)));
+                (in, version) -> new ControlMessage.ListsAnswer(in.readLong(), read(in, version == 2)));
     }
 
     private static void write(Output out, NodeReport r) {
@@ -61,6 +67,20 @@ final class ReportLayout {
         WireFields.text(out, r.site());
         WireFields.list(out, r.partners(), WireFields::text);
         out.writeDouble(r.foreignDemand());
+        if (r.hasRounds()) {
+            for (Activity a : r.activities()) {
+                out.writeByte(a.copy().round());
+                out.writeLong(a.copy().remainingMillis());
+                out.writeByte(a.copy().runPercent());
+            }
+        }
+    }
+
+    private static NodeReport read(Input in, boolean hasRounds) {
+        NodeReport r = read(in);
+        return hasRounds
+                ? r.withRounds(_ -> new Activity.Copy(in.readByteUnsigned(), in.readLong(), in.readByteUnsigned()))
+                : r;
     }
 
     private static NodeReport read(Input in) {

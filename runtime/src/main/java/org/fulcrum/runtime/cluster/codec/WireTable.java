@@ -4,9 +4,7 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
-import java.util.Optional;
 import org.fulcrum.postal.mailbox.Address;
-import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.NodeReport;
@@ -29,9 +27,9 @@ final class WireTable {
         kryo.register(NodeReport.class, ReportLayout.layout(), 10);
         kryo.register(ControlMessage.Farewell.class, farewell(), 11);
         kryo.register(ControlMessage.ExplainQuestion.class, explainQuestion(), 12);
-        kryo.register(ControlMessage.MoveQuestion.class, moveQuestion(), 13);
+        kryo.register(ControlMessage.MoveQuestion.class, MoveLayouts.moveQuestion(), 13);
         kryo.register(ControlMessage.ReserveQuestion.class, ReserveLayouts.question(), 14);
-        kryo.register(ControlMessage.ExplainAnswer.class, explainAnswer(), 15);
+        kryo.register(ControlMessage.ExplainAnswer.class, MoveLayouts.explainAnswer(), 15);
         kryo.register(ControlMessage.MoveAccepted.class, moveAccepted(), 16);
         kryo.register(ControlMessage.MoveEnded.class, moveEnded(), 17);
         kryo.register(ControlMessage.ReserveAnswer.class, ReserveLayouts.answer(), 18);
@@ -71,6 +69,8 @@ final class WireTable {
         kryo.register(ControlMessage.ListsAnswer.class, ReportLayout.listsAnswer(), 52);
         kryo.register(ControlMessage.JobControlQuestion.class, JobLayouts.controlQuestion(), 53);
         kryo.register(ControlMessage.JobControlAnswer.class, JobLayouts.controlAnswer(), 54);
+        kryo.register(ControlMessage.CancelQuestion.class, MoveLayouts.cancelQuestion(), 55);
+        kryo.register(ControlMessage.CancelAnswer.class, MoveLayouts.cancelAnswer(), 56);
         return kryo;
     }
 
@@ -150,39 +150,6 @@ final class WireTable {
                 },
                 in -> new ControlMessage.ExplainQuestion(
                         in.readLong(), in.readInt(), WireFields.optional(in, WireFields::text)));
-    }
-
-    /** Version 5 appends the cause of an automatic move. Orders of people keep version 4, which release 0.1 reads. */
-    private static MessageLayout<ControlMessage.MoveQuestion> moveQuestion() {
-        return new MessageLayout<>(
-                4,
-                5,
-                m -> WireParts.causeOf(m.order().motive()).isPresent() ? 5 : 4,
-                (out, m) -> {
-                    ids(out, m.id(), m.pid());
-                    WireFields.text(out, m.destination());
-                    out.writeBoolean(m.order().allowsCpuMismatch());
-                    WireFields.optional(out, m.order().motive(), WireParts::motive);
-                    WireParts.causeOf(m.order().motive()).ifPresent(cause -> WireFields.text(out, cause.word()));
-                },
-                (in, version) -> new ControlMessage.MoveQuestion(
-                        in.readLong(), in.readInt(), WireFields.text(in), moveOrder(in, version == 5)));
-    }
-
-    private static MoveOrder moveOrder(Input in, boolean hasCause) {
-        boolean allowsCpuMismatch = in.readBoolean();
-        Optional<MoveOrder.Motive> motive = WireFields.optional(in, WireParts::motive);
-        return new MoveOrder(allowsCpuMismatch, hasCause ? WireParts.withCause(in, motive) : motive);
-    }
-
-    private static MessageLayout<ControlMessage.ExplainAnswer> explainAnswer() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    WireParts.verdict(out, m.verdict());
-                },
-                in -> new ControlMessage.ExplainAnswer(in.readLong(), WireParts.verdict(in)));
     }
 
     private static MessageLayout<ControlMessage.MoveAccepted> moveAccepted() {

@@ -90,6 +90,14 @@ public sealed interface ControlMessage {
     record ReserveQuestion(long id, Reservation.Request request, Optional<ProtocolOffer> offer)
             implements NodeQuestion {}
 
+    /**
+     * Cancels the move of a process, or of the job that begins with it. The receiver is the home node of the process.
+     */
+    record CancelQuestion(long id, int pid) implements Question {}
+
+    /** Answer to {@link CancelQuestion}: the target of the cancelled move. */
+    record CancelAnswer(long id, String target) implements Answer {}
+
     /** Asks the receiver to become the home node of a new job. */
     record JobQuestion(long id, JobOwner owner) implements NodeQuestion {}
 

@@ -9,7 +9,8 @@ import org.fulcrum.runtime.security.Caller;
  * @param job id of the job, or empty
  * @param pid a process of the asked node, or 0. In an order, the first process of the job
  * @param text target of a move, or reason of a drain; may be empty
- * @param number a signal, or the seconds until the deadline of a drain; 0 for none
+ * @param number a signal, the wanted pause of a move in milliseconds, or the seconds until the deadline of a drain; 0
+ *     for none
  */
 public record JobRequest(
         Kind kind, String job, int pid, String text, int number, boolean nohup, boolean allowsCpuMismatch) {

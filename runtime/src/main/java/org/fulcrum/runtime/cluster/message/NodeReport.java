@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -187,6 +188,19 @@ public record NodeReport(
                 availability,
                 recommendations,
                 partners);
+    }
+
+    /** Returns whether a move of this report has copied memory in rounds. */
+    public boolean hasRounds() {
+        return activities.stream().anyMatch(move -> move.copy().round() > 0);
+    }
+
+    /** Returns this report with another progress of the rounds of each move. */
+    public NodeReport withRounds(Function<Activity, Activity.Copy> rounds) {
+        List<Activity> moves =
+                activities.stream().map(move -> move.with(rounds.apply(move))).toList();
+        return with(
+                incarnation, changes, homes, guests, moves, unlistedProcesses, availability, recommendations, partners);
     }
 
     /** Returns this report with other command lines. */

@@ -14,7 +14,7 @@ import org.fulcrum.runtime.api.NodeRelease;
 public record ProtocolOffer(NodeRelease release, List<String> features, List<String> required) {
     /** docs/protocols.md explains each flag. */
     private static final List<String> FEATURES =
-            List.of("file-hashes", "image-sections", "mailboxes", "page-rounds", "reattach");
+            List.of("file-hashes", "image-sections", "mailboxes", "page-rounds", "precopy", "reattach");
 
     /** The offer of this node. */
     public static final ProtocolOffer CURRENT = new ProtocolOffer(NodeRelease.CURRENT, FEATURES, FEATURES);

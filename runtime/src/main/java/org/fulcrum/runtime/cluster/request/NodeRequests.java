@@ -11,6 +11,7 @@ import java.util.function.LongFunction;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -104,9 +105,23 @@ public final class NodeRequests implements Peers, AutoCloseable {
         return ask(
                 node,
                 caller,
-                new ControlMessage.MoveQuestion(nextId(), pid, destination, order),
+                new ControlMessage.MoveQuestion(
+                        nextId(),
+                        pid,
+                        destination,
+                        directory.runsEarlierRelease(node) ? order.withTiming(MoveTiming.DEFAULT) : order),
                 ControlMessage.MoveEnded.class,
                 ControlMessage.MoveEnded::result);
+    }
+
+    /** Cancels a move at the home node of a process. The result is the target of that move. */
+    public CompletableFuture<String> cancelMove(String node, int pid, Caller caller) {
+        return ask(
+                node,
+                caller,
+                new ControlMessage.CancelQuestion(nextId(), pid),
+                ControlMessage.CancelAnswer.class,
+                ControlMessage.CancelAnswer::target);
     }
 
     /** Changes the terms of a process at its home node. */
@@ -342,6 +357,7 @@ public final class NodeRequests implements Peers, AutoCloseable {
     private CompletableFuture<ControlMessage.Answer> send(String node, Request request) {
         if (request.question() instanceof ControlMessage.ForbidPlanQuestion
                 || request.question() instanceof ControlMessage.ListsQuestion
+                || request.question() instanceof ControlMessage.CancelQuestion
                 || request.question() instanceof ControlMessage.JobControlQuestion) {
             // An older node would close the connection, with all other questions on it.
             if (directory.runsEarlierRelease(node)) {

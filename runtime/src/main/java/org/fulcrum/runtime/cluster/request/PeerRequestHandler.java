@@ -36,6 +36,9 @@ public interface PeerRequestHandler {
     CompletableFuture<MoveResult> move(int pid, Destination to, MoveOrder order, Caller caller)
             throws OperatorException;
 
+    /** Cancels the move of a process whose home is this node, or of the job that begins with it. Returns the target. */
+    String cancelMove(int pid, Caller caller) throws OperatorException;
+
     /** Changes the terms of a process whose home is this node, on behalf of a user. Returns the new terms. */
     ProcessTerms changeTerms(int pid, ProcessTerms.Change change, Caller caller) throws OperatorException;
 

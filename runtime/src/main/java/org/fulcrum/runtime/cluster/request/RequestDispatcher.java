@@ -6,6 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
@@ -143,7 +144,11 @@ final class RequestDispatcher {
         return switch (question) {
             case ControlMessage.ExplainQuestion q ->
                 new ControlMessage.ExplainAnswer(
-                        id, handler.explain(q.pid(), q.destination().map(Destination::parse), caller));
+                        id,
+                        readableBy(
+                                peer, handler.explain(q.pid(), q.destination().map(Destination::parse), caller)));
+            case ControlMessage.CancelQuestion q ->
+                new ControlMessage.CancelAnswer(id, handler.cancelMove(q.pid(), caller));
             case ControlMessage.TermsQuestion q ->
                 new ControlMessage.TermsAnswer(id, handler.changeTerms(q.pid(), q.change(), caller));
             case ControlMessage.AvailabilityQuestion q ->
@@ -175,6 +180,11 @@ final class RequestDispatcher {
             case ControlMessage.DismissQuestion q -> archive.dismiss(q, caller);
             case ControlMessage.MoveQuestion q -> throw new IllegalArgumentException("a move has two answers");
         };
+    }
+
+    /** Release 0.1 cannot read the duration of a move, and the release of a console is unknown. */
+    private Verdict readableBy(Identity peer, Verdict verdict) {
+        return !peer.isNode() || directory.runsEarlierRelease(peer.name()) ? verdict.withTotalMillis(0) : verdict;
     }
 
     /** Reserves a place only for a home node that fits this node. */

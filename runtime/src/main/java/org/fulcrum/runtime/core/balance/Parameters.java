@@ -19,6 +19,7 @@ package org.fulcrum.runtime.core.balance;
  *     {@code memoryThreshold}
  * @param freshMillis max age of reports that are used for decisions, in milliseconds
  * @param jobMoves the jobs that may get a new home automatically
+ * @param limits the wanted pause and the bandwidth of moves
  */
 public record Parameters(
         Automation automation,
@@ -31,7 +32,8 @@ public record Parameters(
         double memoryStall,
         double room,
         long freshMillis,
-        JobAutomation jobMoves) {
+        JobAutomation jobMoves,
+        MoveLimits limits) {
     /** Default settings. */
     public static final Parameters DEFAULT = of(Automation.FULL, Aggressiveness.BALANCED);
 
@@ -65,10 +67,11 @@ public record Parameters(
                 0.1,
                 0.85,
                 10_000,
-                JobAutomation.BEST);
+                JobAutomation.BEST,
+                MoveLimits.DEFAULT);
     }
 
-    Parameters with(JobAutomation level) {
+    Parameters with(JobAutomation level, MoveLimits newLimits) {
         return new Parameters(
                 automation,
                 hysteresis,
@@ -80,7 +83,8 @@ public record Parameters(
                 memoryStall,
                 room,
                 freshMillis,
-                level);
+                level,
+                newLimits);
     }
 
     private static void checkRange(String name, double value, double min, double max) {

@@ -52,10 +52,10 @@ public final class PolicyText {
     private static Parameters set(Parameters p, String name, String value) {
         if (name.equals("aggressiveness")) {
             return Parameters.of(p.automation(), Aggressiveness.ofLevel(Integer.parseInt(value)))
-                    .with(p.jobMoves());
+                    .with(p.jobMoves(), p.limits());
         }
         if (name.equals("jobMoves")) {
-            return p.with(JobAutomation.parse(value));
+            return p.with(JobAutomation.parse(value), p.limits());
         }
         if (name.equals("automation")) {
             return withAutomation(p, automation(value));
@@ -126,7 +126,8 @@ public final class PolicyText {
                 p.memoryStall(),
                 p.room(),
                 p.freshMillis(),
-                p.jobMoves());
+                p.jobMoves(),
+                p.limits());
     }
 
     private static Parameters withMemorySettings(
@@ -142,7 +143,8 @@ public final class PolicyText {
                 stall,
                 room,
                 fresh,
-                p.jobMoves());
+                p.jobMoves(),
+                p.limits());
     }
 
     /** Converts a value to a whole number and refuses all others. A simple cast would change NaN to 0, and 2.7 to 2. */
@@ -191,6 +193,15 @@ public final class PolicyText {
                 "freshMillis",
                 (p, v) -> withMemorySettings(
                         p, p.memoryThreshold(), p.memoryStall(), p.room(), wholeNumber("freshMillis", v)));
+        m.put(
+                "pauseMillis",
+                (p, v) -> p.with(
+                        p.jobMoves(),
+                        new MoveLimits(wholeNumber("pauseMillis", v), p.limits().megabytesPerSecond())));
+        m.put(
+                "megabytesPerSecond",
+                (p, v) -> p.with(
+                        p.jobMoves(), new MoveLimits(p.limits().pauseMillis(), wholeNumber("megabytesPerSecond", v))));
         return Collections.unmodifiableMap(m);
     }
 }

@@ -192,6 +192,11 @@ public final class ResidencyMachine {
         return state == State.AWAY;
     }
 
+    /** Returns whether the live copy has asked for its home node, and no homecoming has begun since. */
+    public boolean needsHome() {
+        return storedMessages.contains(HostMessage.NEEDS_HOME);
+    }
+
     /**
      * Notes that the home node has given up its stream to the host. A break of that stream says nothing about the next
      * one.

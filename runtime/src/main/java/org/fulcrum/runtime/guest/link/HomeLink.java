@@ -50,7 +50,7 @@ public final class HomeLink {
         this.server = server;
         stream = first;
         reader = reader(first, FIRST_CONNECTION);
-        token = server.issueReattachToken(server.holderAt(first), this::reattach);
+        token = server.issueLastingToken(Frames.PURPOSE_REATTACH, server.holderAt(first), this::reattach);
     }
 
     private StreamReader reader(FrameStream source, long connectionNumber) {
@@ -146,6 +146,7 @@ public final class HomeLink {
         switch (residency.lineBroke(connectionNumber)) {
             case END -> guest.close();
             case WAIT -> {
+                guest.lineBroke();
                 LOG.warn(
                         LogEvent.HOME_DISCONNECTED,
                         "guest {} lost its home node: {}; waiting up to {} s for a reconnect",
@@ -181,6 +182,7 @@ public final class HomeLink {
     private void reattach(FrameStream newStream) throws IOException {
         long connectionNumber = newStream.sequence();
         StreamReader newReader = replaceStream(newStream, connectionNumber);
+        guest.lineBroke();
         LOG.info(LogEvent.HOME_RECONNECTED, "home node of guest {} reconnected", guest.key());
         guest.resendAfterReconnect();
         read(newStream, newReader, connectionNumber);

@@ -31,4 +31,7 @@ public interface LinkedBody {
 
     /** Ends the body. */
     void close();
+
+    /** Called when the connection to the home node has ended. A move of the body cannot continue. */
+    void lineBroke();
 }

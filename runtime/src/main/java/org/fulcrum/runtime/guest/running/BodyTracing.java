@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.core.tracee.TraceeEffect;
@@ -53,6 +55,10 @@ public final class BodyTracing implements Tracer.Watcher {
     private final CloneCalls cloneCalls;
     private final Map<Integer, TraceeMachine> machines = new HashMap<>();
     private final Set<Integer> earlyStops = new HashSet<>();
+
+    /** Threads that {@link #interruptRunning} has interrupted, and that have not stopped yet. */
+    private final Set<Integer> delayed = new HashSet<>();
+
     private boolean stopping;
     private @Nullable CompletableFuture<Boolean> allStopped;
 
@@ -125,6 +131,30 @@ public final class BodyTracing implements Tracer.Watcher {
         checkAllStopped();
     }
 
+    /**
+     * Interrupts some of the running threads. They continue when the current task of the tracer has ended.
+     *
+     * @return the tids of all threads on this node
+     */
+    List<Integer> interruptRunning(IntPredicate selection) {
+        machines.forEach((hostTid, machine) -> {
+            if (machine.state() == TraceeMachine.State.RUNNING && selection.test(hostTid)) {
+                delayed.add(hostTid);
+                interrupt(hostTid);
+            }
+        });
+        return List.copyOf(machines.keySet());
+    }
+
+    /** Of the calls that run on this node, only rt_sigtimedwait(2) ends with EINTR when its thread stops. */
+    private void repeatWaitForSignal(int hostTid) {
+        Registers r = ptrace.registers(hostTid);
+        if (r.origRax() == Nr.RT_SIGTIMEDWAIT && r.rax() == -Errno.EINTR) {
+            r.rax(-Errno.ERESTARTNOHAND);
+            ptrace.setRegisters(hostTid, r);
+        }
+    }
+
     /** Resumes all threads after a cancelled move. */
     public void thaw() {
         stopping = false;
@@ -160,6 +190,9 @@ public final class BodyTracing implements Tracer.Watcher {
             return;
         }
         cloneCalls.restoreInNewThread(hostTid);
+        if (delayed.remove(hostTid)) {
+            repeatWaitForSignal(hostTid);
+        }
         TraceeEvent event = event(status);
         if (event instanceof TraceeEvent.Cloned) {
             registerChild(hostTid);

@@ -19,13 +19,16 @@ import org.fulcrum.runtime.abi.SeccompFilter;
 import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.linux.files.BodyFiles;
+import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.FileViews;
 import org.fulcrum.runtime.linux.memory.HugePages;
 import org.fulcrum.runtime.linux.memory.MemoryLayout;
 import org.fulcrum.runtime.linux.memory.MemoryViews;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.memory.PageTransferRunner;
+import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.proc.ProcessMemoryFile;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
 import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.linux.proc.SleepTimes;
@@ -152,8 +155,17 @@ public final class Body implements AutoCloseable {
         return vessel.init();
     }
 
+    /** Makes the empty body receive pages while the program still runs elsewhere. */
+    public StagedMemory stage() throws IOException {
+        tracer.run(process::injectInVdso);
+        return new StagedMemory(
+                localPid(),
+                (nr, arguments) -> tracer.call(() -> process.call(pid, nr, arguments)),
+                new ProcessMemoryFile(localPid()));
+    }
+
     /** Creates the memory mappings of the image in the body. */
-    public void layOut(ProcessImage image, PageRuns runs, List<Vma> missingFiles, BodyFiles files) {
+    public void layOut(ProcessImage image, PageRuns runs, List<Vma> missingFiles, BodyFiles files, Adoption adoption) {
         tracer.run(() -> {
             process.injectInVdso();
             process.createScratch(image.scratchBase(), SignalRequeue.requiredSlots(image));
@@ -164,7 +176,7 @@ public final class Body implements AutoCloseable {
             HomeVdso bodyVdso = new HomeVdso(process, homeVdso, image.mappings());
             vdso = bodyVdso;
             MemoryLayout memory = new MemoryLayout(process, image, runs, missingFiles, bodyVdso);
-            memory.createMappings(Optional.of(files), new FileViews(process, List.of(), List.of()));
+            memory.createMappings(Optional.of(files), new FileViews(process, List.of(), List.of()), adoption);
             layout = memory;
         });
     }
@@ -201,6 +213,7 @@ public final class Body implements AutoCloseable {
                     CLibrary.of(captured.mappings(), captured.memoryMap().getFirst()));
             ProcessImage image = hooks.install(processorMasks.takeFrom(captured), vdso());
             RegisterRoom.ensure(process, image);
+            new InterruptedWaits(process).awaitTimeOfCapture(image);
             rawLeadNanos.ifPresent(hooks::setRawLead);
             ThreadRebuild threads =
                     new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image));

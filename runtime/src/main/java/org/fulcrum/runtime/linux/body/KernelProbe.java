@@ -14,6 +14,7 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.SeccompFilter;
 import org.fulcrum.runtime.linux.deputy.DeputyMemory;
 import org.fulcrum.runtime.linux.pages.PageScan;
+import org.fulcrum.runtime.linux.pages.TrackingProbe;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.state.ThreadTimers;
 import org.fulcrum.runtime.linux.sys.Descriptors;
@@ -53,13 +54,13 @@ public final class KernelProbe {
         EnumSet<KernelFeature> missing = EnumSet.noneOf(KernelFeature.class);
         missing.addAll(hidden);
         Arrays.stream(KernelFeature.values())
-                .filter(f -> !hidden.contains(f) && !works(f, vesselProgram))
+                .filter(f -> !hidden.contains(f) && !works(f, hidden, vesselProgram))
                 .forEach(missing::add);
         KernelFeatures.setLacking(missing);
         return KernelFeatures.lacking();
     }
 
-    private static boolean works(KernelFeature feature, Path vesselProgram) {
+    private static boolean works(KernelFeature feature, Set<KernelFeature> hidden, Path vesselProgram) {
         return switch (feature) {
             case PIDFD_GETFD -> copiesDescriptors();
             case USER_NOTIFICATION -> supportsFlags(TSYNC | TSYNC_ESRCH | NEW_LISTENER);
@@ -68,6 +69,11 @@ public final class KernelProbe {
             case SYNC_WAKE_UP -> runOnNewThread(KernelProbe::supportsSyncWakeUp);
             case LISTENER_END -> SeccompListener.reportsEnd();
             case PAGEMAP_SCAN -> PageScan.isSupported();
+            case WRITE_TRACKING ->
+                !hidden.contains(KernelFeature.WRITE_PROTECTION)
+                                && works(KernelFeature.WRITE_PROTECTION, hidden, vesselProgram)
+                        || TrackingProbe.hasSoftDirtyBits();
+            case WRITE_PROTECTION -> !hidden.contains(KernelFeature.PAGEMAP_SCAN) && TrackingProbe.hasProtection();
             case VDSO -> !HomeVdso.localImage().functions().isEmpty();
             case TIMER_NUMBERS -> ThreadTimers.acceptsRequestedNumbers();
             case FREE_LOCKED -> DeputyMemory.canFreeLockedPages();

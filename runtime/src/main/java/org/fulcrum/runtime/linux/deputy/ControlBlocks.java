@@ -3,12 +3,9 @@ package org.fulcrum.runtime.linux.deputy;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.ParasiteLayout;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.proc.Signals;
-import org.fulcrum.runtime.platform.Vma;
 
 /**
  * The control blocks of a deputy's threads. The scratch region, the runtime's memory in the deputy, contains a slot for
@@ -16,16 +13,15 @@ import org.fulcrum.runtime.platform.Vma;
  * listener in the slot. Only one thread may use an instance.
  */
 public final class ControlBlocks {
-    private static final int CONTROL_BYTES = 72;
+    private static final int CONTROL_BYTES = 120;
     private static final int CONTROL_SIGNALS = 8;
     private static final int CONTROL_STOP = 16;
     private static final int CONTROL_STARTED = 24;
     private static final int CONTROL_DONE = 32;
-    private static final int CONTROL_RESULT = 40;
+    static final int CONTROL_RESULT = 40;
     private static final int CONTROL_LOG = 48;
-    private static final int CONTROL_UNMAP_ADDRESS = 56;
-    private static final int CONTROL_UNMAP_BYTES = 64;
-    private static final long UNMAP_POLL_NANOS = 50_000;
+    static final int CONTROL_REQUESTED = 56;
+    static final int CONTROL_REQUEST = 64;
 
     private final int pid;
     private final long scratch;
@@ -90,22 +86,6 @@ public final class ControlBlocks {
     public void listenFor(int slot, int listenerTid, long signals) {
         writeLong(address(slot) + CONTROL_SIGNALS, signals);
         Signals.cancel(pid, listenerTid);
-    }
-
-    /**
-     * Makes the listener in a slot remove a mapping, and waits until it has done so. No mirror can do this, because all
-     * of them may wait in calls.
-     */
-    public void unmapByListener(int slot, int listenerTid, Vma mapping) {
-        long bytesAddress = address(slot) + CONTROL_UNMAP_BYTES;
-        writeLong(address(slot) + CONTROL_UNMAP_ADDRESS, mapping.start());
-        writeLong(bytesAddress, mapping.length());
-        while (ByteBuffer.wrap(memory.read(pid, bytesAddress, Long.BYTES)).getLong() != 0) {
-            if ((ProcFs.statusMask(listenerTid, "SigPnd") & Signals.bit(Signals.CANCEL)) == 0) {
-                Signals.cancel(pid, listenerTid); // again and again, because the listener may be about to sleep
-            }
-            LockSupport.parkNanos(UNMAP_POLL_NANOS);
-        }
     }
 
     private void writeLong(long address, long value) {

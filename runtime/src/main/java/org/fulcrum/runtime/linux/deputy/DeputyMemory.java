@@ -17,9 +17,13 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.platform.MemoryArea;
 import org.fulcrum.runtime.platform.OpenMemory;
+import org.fulcrum.runtime.platform.PageRun;
+import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.SharedObject;
 import org.fulcrum.runtime.platform.Vma;
+import org.fulcrum.runtime.platform.VmaFlag;
 
 /** Decides which memory of a process is freed when the process becomes a deputy. Thread-safe. */
 public final class DeputyMemory {
@@ -32,7 +36,34 @@ public final class DeputyMemory {
 
     private static final int ENV_END_INDEX = 48;
 
+    /** Min size of memory that is freed while the deputy already serves calls, and of each of its mappings. */
+    private static final long MIN_LATER_BYTES = 16L << 20;
+
+    private static final long MIN_LATER_MAPPING_BYTES = 1L << 20;
+
     private DeputyMemory() {}
+
+    static int freeAdvice() {
+        return KernelFeatures.has(KernelFeature.FREE_LOCKED) ? MADV_DONTNEED_LOCKED : MADV_DONTNEED;
+    }
+
+    /** Returns whether the calls of a process would have to wait noticeably while its memory is freed. */
+    static boolean isLarge(int pid) {
+        return ProcFs.privateBytes(pid) >= MIN_LATER_BYTES;
+    }
+
+    /** Returns whether {@link #freeLater} can free a mapping of a large process. */
+    static boolean canWait(Vma v) {
+        return MemoryArea.canContain(v) && v.length() >= MIN_LATER_MAPPING_BYTES && !v.has(VmaFlag.LOCKED);
+    }
+
+    /** Frees mappings of a deputy that already serves calls. */
+    public static void freeLater(DeputyParking.Deputy deputy, List<Vma> mappings) {
+        long[] arguments = argumentPages(deputy.mirrors().pid());
+        PageRuns.ofMappings(mappings)
+                .minus(PageRuns.of(new PageRun(arguments[0], arguments[1])))
+                .forEach(deputy.listenerCalls()::free);
+    }
 
     /** Returns whether this kernel frees locked pages. The test frees an empty range. */
     public static boolean canFreeLockedPages() {
@@ -71,12 +102,10 @@ public final class DeputyMemory {
         if (from >= to) {
             return;
         }
-        if (KernelFeatures.has(KernelFeature.FREE_LOCKED)) {
-            steps.add(Step.tolerant("madvise", Nr.MADVISE, from, to - from, MADV_DONTNEED_LOCKED));
-        } else { // the homecoming locks the memory again
+        if (freeAdvice() == MADV_DONTNEED) { // the homecoming locks the memory again
             steps.add(Step.tolerant("munlock", Nr.MUNLOCK, from, to - from));
-            steps.add(Step.tolerant("madvise", Nr.MADVISE, from, to - from, MADV_DONTNEED));
         }
+        steps.add(Step.tolerant("madvise", Nr.MADVISE, from, to - from, freeAdvice()));
     }
 
     /**

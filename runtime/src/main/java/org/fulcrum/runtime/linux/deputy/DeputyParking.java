@@ -55,6 +55,7 @@ public final class DeputyParking {
      * @param listenerSocket the runtime's end of the signal listener's socket
      * @param listenerTid thread id of the signal listener
      * @param listenerSlot slot of the signal listener in the scratch region
+     * @param listenerCalls makes the signal listener execute calls
      * @param pidfd descriptor that becomes readable when the deputy ends
      * @param minDescriptor lowest number for the runtime's descriptors in the deputy
      * @param signalMasks signals that each signalfd of the process read when it became a deputy, by descriptor
@@ -64,6 +65,7 @@ public final class DeputyParking {
             int listenerSocket,
             int listenerTid,
             int listenerSlot,
+            ListenerCalls listenerCalls,
             int pidfd,
             int minDescriptor,
             Map<Integer, Long> signalMasks)
@@ -115,7 +117,7 @@ public final class DeputyParking {
      * Turns a process into a deputy. All its threads must be held by the tracer; afterwards they run untraced. Must run
      * on the tracer thread.
      *
-     * @param mappings current mappings of the process, with their flags
+     * @param mappings the current mappings of the process whose memory must be freed now, with their flags
      * @param signalMasks signals that each signalfd of the process reads, by descriptor
      */
     static Deputy park(
@@ -201,7 +203,7 @@ public final class DeputyParking {
     /** Starts the signal listener and detaches the tracer from all threads of the deputy. */
     static Deputy startDeputy(
             TracedProcess process, Mirrors mirrors, Resources resources, Map<Integer, Long> signalMasks) {
-        mirrors.guard();
+        DeputyGuard guard = mirrors.guard();
         Pair listenerPair = resources.pairs().getLast();
         int pidfd = Descriptors.pidfd(process.pid());
         // The small buffer leaves signals in the kernel's queue that the listener cannot send yet. There, several
@@ -227,6 +229,11 @@ public final class DeputyParking {
                 listenerPair.runtimeFd(),
                 resources.listenerTid(),
                 slot,
+                new ListenerCalls(
+                        process.pid(),
+                        resources.listenerTid(),
+                        mirrors.controlBlocks().address(slot),
+                        guard),
                 pidfd,
                 resources.minDescriptor(),
                 signalMasks);

@@ -7,16 +7,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.MemoryDescriptors;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.memory.PageTransferRunner;
 import org.fulcrum.runtime.linux.net.RuntimeSockets;
 import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.pages.ProtectionTracker;
 import org.fulcrum.runtime.linux.proc.DescriptorTable;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
 import org.fulcrum.runtime.linux.proc.Signals;
@@ -28,6 +32,7 @@ import org.fulcrum.runtime.linux.state.SignalRequeue;
 import org.fulcrum.runtime.linux.state.UsageReader;
 import org.fulcrum.runtime.linux.state.UsageTable;
 import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.linux.sys.SignalInfo;
 import org.fulcrum.runtime.linux.trace.BreakpointGuard;
 import org.fulcrum.runtime.linux.trace.HomeVdso;
@@ -35,6 +40,7 @@ import org.fulcrum.runtime.linux.trace.Parasite;
 import org.fulcrum.runtime.linux.trace.Ptrace;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.Tracer;
+import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -287,6 +293,10 @@ public final class HomeProcess implements AutoCloseable {
         endListener(undo);
         ResumeState state = ResumeState.afterCrash(process, undo);
         process.enterWaitingLoop();
+        if (KernelFeatures.has(KernelFeature.WRITE_PROTECTION)) {
+            process.injectInVdso();
+            ProtectionTracker.leftIn(process.pid()).forEach(process.descriptors()::close);
+        }
         if (process.mappings().stream().noneMatch(v -> v.start() == undo.scratchBase())) {
             putBackWithoutScratch(undo, state);
             return;
@@ -348,17 +358,25 @@ public final class HomeProcess implements AutoCloseable {
         tracer.run(() -> resources = DeputyParking.reserve(process));
     }
 
-    /** Turns the captured process into a deputy and detaches the tracer. */
-    public Deputy park(ProcessImage image) {
-        return park(image, image.mappings());
+    /**
+     * Turns the captured process into a deputy and detaches the tracer.
+     *
+     * @param unfreed receives the mappings that the caller must give to {@link DeputyMemory#freeLater}
+     */
+    public Deputy park(ProcessImage image, Consumer<Vma> unfreed) {
+        boolean isLarge = DeputyMemory.isLarge(process.pid());
+        Map<Boolean, List<Vma>> byDelay =
+                image.mappings().stream().collect(Collectors.partitioningBy(v -> isLarge && DeputyMemory.canWait(v)));
+        byDelay.getOrDefault(true, List.of()).forEach(unfreed);
+        return becomeDeputy(image, byDelay.getOrDefault(false, List.of()));
     }
 
-    /** Like {@link #park(ProcessImage)}, after a failed homecoming. The process has other mappings than the image. */
+    /** Like {@link #park}, after a failed homecoming. The process has other mappings than the image. */
     public Deputy parkAgain(ProcessImage image) {
-        return park(image, tracer.call(process::mappingsWithFlags));
+        return becomeDeputy(image, tracer.call(process::mappingsWithFlags));
     }
 
-    private Deputy park(ProcessImage image, List<Vma> mappings) {
+    private Deputy becomeDeputy(ProcessImage image, List<Vma> mappings) {
         Map<Integer, Long> signalMasks = descriptors().signalMasks();
         Deputy deputy = tracer.call(() -> DeputyParking.park(
                 process, resources == null ? DeputyParking.reserve(process) : resources, image, mappings, signalMasks));
@@ -452,11 +470,11 @@ public final class HomeProcess implements AutoCloseable {
     }
 
     /** Creates the memory mappings of the body in the returning process. */
-    public void layOut(ProcessImage image, PageRuns runs) {
+    public void layOut(ProcessImage image, PageRuns runs, Adoption adoption) {
         tracer.run(() -> {
             process.call(process.leader(), Nr.MUNLOCKALL); // the program may have unlocked memory while it was away
             room.make(image);
-            rebuild = new HomeRebuild(process, image, runs);
+            rebuild = new HomeRebuild(process, image, runs, adoption);
         });
     }
 

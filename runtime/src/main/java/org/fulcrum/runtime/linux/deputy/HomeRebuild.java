@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux.deputy;
 
 import java.util.List;
 import java.util.Optional;
+import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.FileViews;
 import org.fulcrum.runtime.linux.memory.MemoryLayout;
 import org.fulcrum.runtime.linux.memory.ReadOnlyFiles;
@@ -32,7 +33,7 @@ final class HomeRebuild {
     private final MemoryLayout layout;
 
     /** Creates the memory mappings of the body in the process. */
-    HomeRebuild(TracedProcess process, ProcessImage image, PageRuns runs) {
+    HomeRebuild(TracedProcess process, ProcessImage image, PageRuns runs, Adoption adoption) {
         this.process = process;
         List<Vma> deputy = process.mappings();
         views = new FileViews(process, deputy, image.mappings());
@@ -42,7 +43,7 @@ final class HomeRebuild {
                 new UsageHooks(process, CLibrary.of(deputy, image.memoryMap().getFirst()));
         vdso = new HomeVdso(process, HomeVdso.localImage(), image.mappings());
         layout = new MemoryLayout(process, image, runs, List.of(), vdso);
-        layout.createMappings(Optional.empty(), views);
+        layout.createMappings(Optional.empty(), views, adoption);
     }
 
     /** Returns the layout that receives the body's pages. */

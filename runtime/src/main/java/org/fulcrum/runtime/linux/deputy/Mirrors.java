@@ -96,8 +96,9 @@ public final class Mirrors implements DescriptorOwner, AutoCloseable {
     }
 
     /** Protects all further access with a {@link DeputyGuard}. Must be called before the threads run untraced. */
-    void guard() {
+    DeputyGuard guard() {
         guard = new DeputyGuard(pid, memory);
+        return guard;
     }
 
     @Override

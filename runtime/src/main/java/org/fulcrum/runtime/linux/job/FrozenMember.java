@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.StreamSocket;
-import org.fulcrum.runtime.linux.pages.PageScan;
+import org.fulcrum.runtime.linux.pages.PageSelection;
 import org.fulcrum.runtime.linux.state.ThreadTimers;
 import org.fulcrum.runtime.linux.state.UsageReader;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
@@ -40,7 +41,7 @@ public final class FrozenMember {
     }
 
     /** Captures the process. All processes of the job must be frozen, because they send signals to each other. */
-    public CapturedProcess capture(MemberFiles files) {
+    public CapturedProcess capture(MemberFiles files, PageSelection.Selector selector) {
         MemoryPeaks peaks = UsageReader.peaks(pid);
         ProcessImage read = frozen.capture(record);
         captured = read;
@@ -51,10 +52,10 @@ public final class FrozenMember {
                         read.threads().stream()
                                 .map(t -> t.withPending(pending(process, t.tid())))
                                 .toList()));
-        PageRuns pages = PageScan.changedPages(pid, files.withFileNumbers(image.mappings()), Map.of());
+        PageSelection pages = selector.select(pid, image.with(files.withFileNumbers(image.mappings())), Map.of());
         ProcessUsage usage =
                 frozen.usage().withPeaks(peaks).plus(frozen.usedAway(image).orElse(ProcessUsage.NONE));
-        return new CapturedProcess(image, pages, List.of(), usage);
+        return new CapturedProcess(image, pages.unsent(), List.of(), usage, pages.kept());
     }
 
     /** Returns the caught and the queued signals of a thread, or with the tid 0 those of the process. */
@@ -70,8 +71,8 @@ public final class FrozenMember {
         return frozen.call(MemberSettingsCalls::read);
     }
 
-    public void send(StreamSocket socket, PageRuns pages) throws IOException {
-        frozen.send(socket, new PageRound(pages, true), _ -> {});
+    public void send(StreamSocket socket, PageRuns pages, LongConsumer progress) throws IOException {
+        frozen.send(socket, new PageRound(pages, true), progress);
     }
 
     /** Ends the tracing. From now on, only {@code FrozenCopy} can resume the process. */

@@ -2,11 +2,8 @@ package org.fulcrum.runtime.linux.job;
 
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWPID;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWTIME;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUSER;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_PARENT;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_BIND;
@@ -37,13 +34,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.inventory.ScratchListing;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.state.ThreadRebuild;
-import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.job.Container;
@@ -52,12 +47,9 @@ import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.JobUser;
 import org.fulcrum.runtime.platform.job.Kinship;
 
-/**
- * Creates the keeper of a job, and an agent for each process. All of them end if this object is closed before
- * {@link #keep}.
- */
+/** Creates an agent for each process of a job. All of them end if this object is closed before {@link #keep}. */
 public final class NewFamily implements AutoCloseable {
-    private static final long SECOND_NANOS = 1_000_000_000;
+
     private static final int SIGNAL_BITS = 0x7f;
     private static final String LAST_PID = "/proc/sys/kernel/ns_last_pid";
 
@@ -69,8 +61,8 @@ public final class NewFamily implements AutoCloseable {
     private final Map<Integer, Container> containersByPid = new HashMap<>();
     private final TreeSet<Integer> usedPids = new TreeSet<>();
 
-    /** Makes an agent of root create the keeper, whose clocks continue from the given values. */
-    public NewFamily(Agent root, JobImage image, JobUser user, Clocks.Reading clocks) throws IOException {
+    /** Takes over the keeper and the agents that already exist. */
+    public NewFamily(EarlyProcesses early, JobImage image, JobUser user) throws IOException {
         this.image = image;
         this.user = user;
         births = FamilyPlan.of(image.family(), image.firstPid());
@@ -79,28 +71,8 @@ public final class NewFamily implements AutoCloseable {
         image.containers()
                 .forEach(container ->
                         container.members().forEach(member -> containersByPid.put(member.pid(), container)));
-        enterTimeNamespace(root, Clocks.offsetsFor(clocks));
-        keeper = root.fork(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWIPC, 0, SIGCHLD);
-        agents.put(FamilyPlan.KEEPER, keeper);
-    }
-
-    /** As for a body, the namespace belongs to a new user namespace. So a node in a container needs no CAP_SYS_TIME. */
-    private static void enterTimeNamespace(Agent root, Clocks.Reading offsets) {
-        String action = "creating a time namespace";
-        try (Agent creator = root.fork(CLONE_NEWUSER, 0, SIGCHLD);
-                DescriptorPool pool = new DescriptorPool()) {
-            creator.require(action, Nr.UNSHARE, CLONE_NEWTIME);
-            creator.write(
-                    "/proc/self/timens_offsets",
-                    offsetLine("monotonic", offsets.monotonic()) + offsetLine("boottime", offsets.boot()));
-            int namespace = pool.add(
-                    creator.take(creator.require(action, Nr.OPEN, "/proc/self/ns/time_for_children", O_RDONLY)));
-            root.require(action, Nr.SETNS, root.give(namespace), CLONE_NEWTIME);
-        }
-    }
-
-    private static String offsetLine(String clock, long nanos) {
-        return clock + " " + Math.floorDiv(nanos, SECOND_NANOS) + " " + Math.floorMod(nanos, SECOND_NANOS) + "\n";
+        agents.putAll(early.keepFor(births));
+        keeper = agent(FamilyPlan.KEEPER);
     }
 
     /** Returns the directory of the node that a job sees as a scratch directory. Its parent belongs to the job too. */
@@ -158,16 +130,13 @@ public final class NewFamily implements AutoCloseable {
     private void create(List<FamilyPlan.Birth> part) {
         for (FamilyPlan.Birth birth : part) {
             Kinship process = birth.process();
-            Agent creator = agent(birth.creator());
-            agents.put(
-                    process.pid(),
-                    containerOf(process.pid())
-                            .map(container -> createIn(container, birth))
-                            .orElseGet(() -> birth.isOrphan()
-                                    ? createOrphan(creator, process.pid())
-                                    : creator.fork(0, process.pid(), process.exitSignal())));
-            if (process.session() == process.pid()) {
-                agent(process.pid()).require("setsid", Nr.SETSID);
+            if (!agents.containsKey(process.pid())) {
+                agents.put(
+                        process.pid(),
+                        containerOf(process.pid())
+                                .map(container -> createIn(container, birth))
+                                .orElseGet(() -> EarlyProcesses.create(agent(birth.creator()), birth, this::sparePid)));
+                EarlyProcesses.leadSession(agent(process.pid()), process);
             }
         }
         List<Kinship> all = part.stream().map(FamilyPlan.Birth::process).toList();
@@ -218,7 +187,7 @@ public final class NewFamily implements AutoCloseable {
         int siblingPid = sparePid();
         Agent first;
         try (Agent sibling = birth.isOrphan()
-                ? createOrphan(agent(birth.creator()), siblingPid)
+                ? EarlyProcesses.createOrphan(agent(birth.creator()), siblingPid, sparePid())
                 : parent.fork(0, siblingPid, process.exitSignal())) {
             if (process.group() != 0 && containerOf(process.group()).isEmpty()) {
                 sibling.require("joining process group " + process.group(), Nr.SETPGID, 0, process.group());
@@ -251,16 +220,6 @@ public final class NewFamily implements AutoCloseable {
         agents.put(pid, child);
         keeper.require("creating process " + pid, Nr.KILL, pid, 0);
         return child;
-    }
-
-    private Agent createOrphan(Agent sessionLeader, int pid) {
-        int parentPid = sparePid();
-        Agent orphan;
-        try (Agent parent = sessionLeader.fork(0, parentPid, SIGCHLD)) {
-            orphan = parent.fork(0, pid, SIGCHLD);
-        }
-        sessionLeader.require("waitid", Nr.WAITID, P_PID, parentPid, 0, WEXITED_ALL);
-        return orphan;
     }
 
     private void makeZombie(Kinship process) {

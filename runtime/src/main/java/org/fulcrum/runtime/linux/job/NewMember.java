@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.FileViews;
 import org.fulcrum.runtime.linux.memory.HugePages;
 import org.fulcrum.runtime.linux.memory.MemoryLayout;
@@ -79,7 +80,7 @@ public final class NewMember implements AutoCloseable {
     }
 
     /** Creates the mappings, and receives the pages. */
-    public void receiveMemory(StreamSocket pages) throws IOException {
+    public void receiveMemory(StreamSocket pages, Adoption adoption) throws IOException {
         ProcessImage image = captured.image();
         tracer.run(() -> {
             process.seizeAll(Ptrace.OPTIONS_BODY);
@@ -91,7 +92,8 @@ public final class NewMember implements AutoCloseable {
                 HugePages.disable(process);
             }
             ThreadRebuild.unregisterSequence(process, process.leader());
-            layout.createMappings(Optional.of(files.mappedFiles()), new FileViews(process, List.of(), List.of()));
+            layout.createMappings(
+                    Optional.of(files.mappedFiles()), new FileViews(process, List.of(), List.of()), adoption);
             image.mappings().stream().filter(Vma::systemV).forEach(v -> SegmentCalls.attach(process, v));
             process.forgetVdso();
         });
@@ -117,6 +119,7 @@ public final class NewMember implements AutoCloseable {
                     process, CLibrary.of(sent.mappings(), sent.memoryMap().getFirst()));
             ProcessImage image = hooks.install(sent, vdso);
             RegisterRoom.ensure(process, image);
+            new InterruptedWaits(process).awaitTimeOfCapture(image);
             if (!Clocks.hasRawLead(rawLeadNanos)) {
                 hooks.setRawLead(rawLeadNanos);
             }

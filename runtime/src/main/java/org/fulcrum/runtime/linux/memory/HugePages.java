@@ -43,12 +43,7 @@ public final class HugePages {
      * @param mappings the mappings that receive the pages, sorted by address
      */
     static void keepSparseBlocksSmall(TracedProcess process, PageRuns runs, List<Vma> mappings) {
-        boolean always = KernelFiles.read(SETTING).contains("[always]");
-        List<Vma> eligible = mappings.stream()
-                .filter(v -> !v.shared() && v.length() >= HUGE_PAGE_BYTES)
-                .filter(v -> v.has(VmaFlag.HUGE) || always && !v.has(VmaFlag.NOT_HUGE))
-                .toList();
-        List<Long> pages = eligible.isEmpty() ? List.of() : firstPagesOfSparseBlocks(runs, eligible);
+        List<Long> pages = pagesToKeepSmall(runs, mappings);
         if (pages.isEmpty()) {
             return;
         }
@@ -62,6 +57,16 @@ public final class HugePages {
             steps.add(Step.tolerant("prctl", Nr.PRCTL, PR_SET_THP_DISABLE, setting & 1, setting & ~1));
             process.batch(process.leader(), steps);
         }
+    }
+
+    /** Returns one arriving page of each block that would become a huge page, but is filled only partly. */
+    static List<Long> pagesToKeepSmall(PageRuns runs, List<Vma> mappings) {
+        boolean always = KernelFiles.read(SETTING).contains("[always]");
+        List<Vma> eligible = mappings.stream()
+                .filter(v -> !v.shared() && v.length() >= HUGE_PAGE_BYTES)
+                .filter(v -> v.has(VmaFlag.HUGE) || always && !v.has(VmaFlag.NOT_HUGE))
+                .toList();
+        return eligible.isEmpty() ? List.of() : firstPagesOfSparseBlocks(runs, eligible);
     }
 
     /** Returns the first arriving page of each block that lies in one of the mappings and is filled only partly. */

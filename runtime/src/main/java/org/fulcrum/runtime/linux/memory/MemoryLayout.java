@@ -79,15 +79,16 @@ public final class MemoryLayout {
      * @param bodyFiles files for a new, empty process, whose own mappings must all be removed; empty for a process at
      *     home, which has its files
      * @param views makes the mappings of files at home
+     * @param adoption gives the process the pages that have arrived before the pause
      */
-    public void createMappings(Optional<BodyFiles> bodyFiles, FileViews views) {
+    public void createMappings(Optional<BodyFiles> bodyFiles, FileViews views, Adoption adoption) {
         boolean isNewVessel = bodyFiles.isPresent();
         // Without its seals, the program could change mappings that its deputy can never change.
         if (isNewVessel && !sealedMappings().isEmpty() && !KernelFeatures.has(KernelFeature.MSEAL)) {
             throw new IllegalStateException(
                     "the program has sealed memory, and the kernel of this node lacks mseal (Linux 6.10)");
         }
-        List<Vma> current = process.mappingsWithFlags();
+        List<Vma> current = adoption.ownMappings(process, !isNewVessel);
         List<Vma> existing = current.stream()
                 .filter(v -> !v.kernelOwned() && !views.contains(v))
                 .toList();
@@ -107,6 +108,7 @@ public final class MemoryLayout {
         if (!new ProtectionKeys(process).allocate(image) && isNewVessel) { // a program must always be able to come home
             throw new IllegalStateException("the program uses protection keys, and this node has none");
         }
+        existing = adoption.applyTo(existing);
         earlierMappings = existing;
         sealed = new SealedPages(process, existing);
         List<SharedObject> objects = SharedObject.of(wanted);
@@ -118,6 +120,7 @@ public final class MemoryLayout {
                 .map(MappingDiff.Step::range)
                 .filter(v -> v.fileBacked() && !v.mailbox())
                 .toList());
+        process.batch(process.leader(), adoption.steps());
         unmap(plan);
         Optional<FileSupply> supply = bodyFiles.map(
                 files -> new FileSupply(files, process.descriptors().channel()));

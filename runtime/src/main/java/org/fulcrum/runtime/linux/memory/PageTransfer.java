@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.Bandwidth;
 import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
@@ -37,6 +37,9 @@ public final class PageTransfer {
     private static final int VECTOR_BYTES = 16;
     private static final int HEADER_BYTES = 56;
     private static final int CALLS_PER_BATCH = 4;
+
+    /** Max bytes per batch if the bandwidth is limited. */
+    private static final long LIMITED_BYTES = 1 << 20;
 
     private final TracedProcess process;
     private final int fd;
@@ -87,8 +90,13 @@ public final class PageTransfer {
             Injection.Payload payload = process.injection().new Payload();
             List<Step> steps = new ArrayList<>();
             List<Long> expected = new ArrayList<>();
-            while (!left.isEmpty() && steps.size() < CALLS_PER_BATCH) {
-                expected.add(addCall(left, payload, steps, nr, flags, description));
+            boolean isLimited = nr == Nr.SENDMSG && Bandwidth.OF_NODE.isLimited();
+            while (!left.isEmpty() && steps.size() < (isLimited ? 1 : CALLS_PER_BATCH)) {
+                long header = addMessage(left, isLimited ? LIMITED_BYTES : CHUNK_BYTES, payload, expected);
+                steps.add(Step.of(description, nr, fd, header, flags));
+            }
+            if (isLimited) {
+                Bandwidth.OF_NODE.await(expected.getFirst());
             }
             payload.write();
             long[] results = process.batch(process.leader(), steps);
@@ -103,13 +111,13 @@ public final class PageTransfer {
         }
     }
 
-    private long addCall(
-            RemainingPages left, Injection.Payload payload, List<Step> steps, int nr, int flags, String description) {
+    /** Adds the message for one call to the payload, and its size to {@code sizes}. Returns the message's address. */
+    private static long addMessage(RemainingPages left, long maxBytes, Injection.Payload payload, List<Long> sizes) {
         ByteBuffer vectors = ByteBuffer.allocate(MAX_VECTORS * VECTOR_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         long total = 0;
         int count = 0;
-        while (!left.isEmpty() && count < MAX_VECTORS && total < CHUNK_BYTES) {
-            PageRun run = left.take(CHUNK_BYTES - total);
+        while (!left.isEmpty() && count < MAX_VECTORS && total < maxBytes) {
+            PageRun run = left.take(maxBytes - total);
             vectors.putLong(run.start()).putLong(run.length());
             total += run.length();
             count++;
@@ -119,28 +127,7 @@ public final class PageTransfer {
         long at = payload.add(used);
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         header.putLong(16, at).putLong(24, count);
-        steps.add(Step.of(description, nr, fd, payload.add(header.array()), flags));
-        return total;
-    }
-
-    /** The pages for which no call has been made yet. */
-    private static final class RemainingPages {
-        private final Iterator<PageRun> runs;
-        private PageRun rest = new PageRun(0, 0);
-
-        RemainingPages(PageRuns runs) {
-            this.runs = runs.iterator();
-        }
-
-        boolean isEmpty() {
-            return rest.length() == 0 && !runs.hasNext();
-        }
-
-        /** Removes the next range, or its first {@code maxBytes} bytes. */
-        PageRun take(long maxBytes) {
-            PageRun run = rest.length() == 0 ? runs.next() : rest;
-            rest = new PageRun(run.start() + Math.min(run.length(), maxBytes), run.end());
-            return new PageRun(run.start(), rest.start());
-        }
+        sizes.add(total);
+        return payload.add(header.array());
     }
 }

@@ -33,6 +33,11 @@ public final class GuardPages {
                 : mappings.stream().flatMap(v -> split(v, guards).stream()).toList();
     }
 
+    /** Returns the category of guard pages in a scan; 0 if this kernel does not report them. */
+    static long category() {
+        return Support.AVAILABLE ? ScanRequest.IS_GUARD : 0;
+    }
+
     /** Whether this kernel reports guard pages. The check runs once, at the first use. */
     private static final class Support {
         static final boolean AVAILABLE = PageScan.reportsGuards();

@@ -23,6 +23,10 @@ final class PagemapFile implements AutoCloseable {
     static final long PRESENT = 1L << 63;
     private static final long SWAPPED = 1L << 62;
     private static final long FILE_OR_SHARED = 1L << 61;
+    private static final long GUARD = 1L << 58;
+    static final long EXCLUSIVE = 1L << 56;
+    private static final long SOFT_DIRTY = 1L << 55;
+    static final long FRAME_MASK = SOFT_DIRTY - 1;
 
     private final int fd;
     private final NativeMemory chunk = new NativeMemory(CHUNK_BYTES);
@@ -58,6 +62,13 @@ final class PagemapFile implements AutoCloseable {
      * them.
      */
     void scan(Vma v, PageRuns.Builder runs) {
+        scan(v, runs, new PageRuns.Builder());
+    }
+
+    /**
+     * Also adds those of the pages to {@code unwritten} that were not written since the soft-dirty bits were cleared.
+     */
+    void scan(Vma v, PageRuns.Builder runs, PageRuns.Builder unwritten) {
         long position = v.start();
         while (position < v.end()) {
             long wanted = Math.min(CHUNK_BYTES, (v.end() - position) / PAGE_BYTES * Long.BYTES);
@@ -72,6 +83,9 @@ final class PagemapFile implements AutoCloseable {
                 long word = words.getLong();
                 if (changed(word, v.shared()) && !zeroPages.contains(word)) {
                     runs.add(at, at + PAGE_BYTES);
+                    if ((word & SOFT_DIRTY) == 0 && !mayBeZeroPage(word)) {
+                        unwritten.add(at, at + PAGE_BYTES);
+                    }
                 }
             }
             position += got / Long.BYTES * PAGE_BYTES;
@@ -83,7 +97,12 @@ final class PagemapFile implements AutoCloseable {
      * ignored there.
      */
     static boolean changed(long word, boolean shared) {
-        return (word & (PRESENT | SWAPPED)) != 0 && (shared || (word & FILE_OR_SHARED) == 0);
+        return (word & (PRESENT | SWAPPED)) != 0 && (word & GUARD) == 0 && (shared || (word & FILE_OR_SHARED) == 0);
+    }
+
+    /** A page that is freed and then read becomes the page of zeros, without a soft-dirty bit. */
+    private static boolean mayBeZeroPage(long word) {
+        return (word & (PRESENT | EXCLUSIVE | FRAME_MASK)) == PRESENT;
     }
 
     @Override

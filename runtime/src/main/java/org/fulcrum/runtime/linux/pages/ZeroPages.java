@@ -20,8 +20,7 @@ import org.fulcrum.runtime.platform.Vma;
  * so the numbers are valid only until {@link #close}. Without CAP_SYS_ADMIN the kernel hides all frame numbers.
  */
 final class ZeroPages implements AutoCloseable {
-    private static final long FRAME_MASK = (1L << 55) - 1;
-    private static final long EXCLUSIVE = 1L << 56;
+
     private static final long REGION_BYTES = 3 * HUGE_PAGE_BYTES;
 
     private final long region;
@@ -49,12 +48,12 @@ final class ZeroPages implements AutoCloseable {
 
     /** Returns the frame number of a page of this process; 0 if the kernel hides the number. */
     private static long frameAt(int pagemap, long address) {
-        return wordAt(pagemap, address) & FRAME_MASK;
+        return wordAt(pagemap, address) & PagemapFile.FRAME_MASK;
     }
 
     /** If the huge page of zeros is switched off, the kernel gives this process a huge page of its own. */
     private static boolean isZeroPage(int pagemap, long address) {
-        return (wordAt(pagemap, address) & EXCLUSIVE) == 0;
+        return (wordAt(pagemap, address) & PagemapFile.EXCLUSIVE) == 0;
     }
 
     /** Reads a page of this process, and returns its word in the pagemap file. */
@@ -69,7 +68,7 @@ final class ZeroPages implements AutoCloseable {
 
     /** Returns whether a word of a pagemap file describes one of these pages. */
     boolean contains(long word) {
-        long frame = word & FRAME_MASK;
+        long frame = word & PagemapFile.FRAME_MASK;
         return (word & PagemapFile.PRESENT) != 0
                 && frame != 0
                 && (frame == smallFrame || frame >= firstHugeFrame && frame < firstHugeFrame + hugeFrames);

@@ -4,6 +4,9 @@ import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR_CLOEXEC;
 
 import java.lang.ref.Reference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Descriptors;
@@ -12,14 +15,17 @@ import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * The memory of one program, through {@code /proc/PID/mem}. Unlike the pid, the open file does not follow the process
- * into another program. It also reaches pages that the process itself may not read.
+ * into another program. It also reaches pages that the process itself may not read. Thread-safe.
  */
 public final class ProcessMemoryFile implements AutoCloseable {
 
+    private final int pid;
+    private final ReadWriteLock closing = new ReentrantReadWriteLock();
     private int fd;
 
     /** Opens the memory of a process. */
     public ProcessMemoryFile(int pid) {
+        this.pid = pid;
         NativeMemory path = NativeMemory.ofString("/proc/" + pid + "/mem");
         try {
             fd = (int) Kernel.check(
@@ -31,8 +37,17 @@ public final class ProcessMemoryFile implements AutoCloseable {
     }
 
     /** Returns the number of copied bytes, or the negative errno that process_vm_readv(2) would return. */
-    public synchronized long copy(boolean write, long address, long local, long length) {
-        long bytes = fd < 0 ? 0 : Kernel.call(write ? Nr.PWRITE64 : Nr.PREAD64, fd, local, length, address);
+    public long copy(boolean write, long address, long local, long length) {
+        Lock writes = RuntimeWrites.lockOf(pid);
+        long bytes;
+        writes.lock();
+        closing.readLock().lock();
+        try {
+            bytes = fd < 0 ? 0 : Kernel.call(write ? Nr.PWRITE64 : Nr.PREAD64, fd, local, length, address);
+        } finally {
+            closing.readLock().unlock();
+            writes.unlock();
+        }
         if (bytes == 0) {
             return -Errno.ESRCH;
         }
@@ -40,10 +55,15 @@ public final class ProcessMemoryFile implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        if (fd >= 0) {
-            Descriptors.close(fd);
-            fd = -1;
+    public void close() {
+        closing.writeLock().lock();
+        try {
+            if (fd >= 0) {
+                Descriptors.close(fd);
+                fd = -1;
+            }
+        } finally {
+            closing.writeLock().unlock();
         }
     }
 }

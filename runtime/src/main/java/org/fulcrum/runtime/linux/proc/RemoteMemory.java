@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux.proc;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 
 import java.lang.ref.Reference;
+import java.util.concurrent.locks.Lock;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Kernel;
@@ -110,12 +111,22 @@ public final class RemoteMemory {
             vectors.putLong(24, length - done);
             long got = pinned != null
                     ? pinned.copy(nr == Nr.PROCESS_VM_WRITEV, address + done, local + done, length - done)
-                    : Kernel.call(nr, pid, vectors.address(), 1, vectors.at(16), 1, 0);
+                    : copyVectors(nr, pid);
             if (got <= 0) {
                 return got == 0 ? -Errno.EFAULT : got;
             }
             done += got;
         }
         return 0;
+    }
+
+    private long copyVectors(int nr, int pid) {
+        Lock lock = RuntimeWrites.lockOf(pid);
+        lock.lock();
+        try {
+            return Kernel.call(nr, pid, vectors.address(), 1, vectors.at(16), 1, 0);
+        } finally {
+            lock.unlock();
+        }
     }
 }

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.linux.proc.RemainingTimeout;
@@ -32,6 +33,7 @@ public final class InterruptedWaits {
     private static final long MIN_WAITED_NANOS = 1_000_000;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long MAX_LAG_SECONDS = 5;
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     /** Max timeout that is shortened, in seconds: 100 years. */
@@ -107,6 +109,20 @@ public final class InterruptedWaits {
         ByteBuffer time = ByteBuffer.wrap(process.memory().read(process.pid(), at, TIMESPEC_BYTES))
                 .order(ByteOrder.LITTLE_ENDIAN);
         return time.getLong(0) * NANOS_PER_SECOND + time.getLong(Long.BYTES);
+    }
+
+    /**
+     * Waits until the clock of a new process has reached the time of the capture. Its clocks were set before the rounds
+     * of the copy, and the clocks of two machines run at slightly different speeds.
+     */
+    public void awaitTimeOfCapture(ProcessImage image) {
+        long lagNanos = image.clockNanos() - clockNanos(process);
+        if (lagNanos > MAX_LAG_SECONDS * NANOS_PER_SECOND) {
+            throw new IllegalStateException("the program's clock would go back by more than " + MAX_LAG_SECONDS + " s");
+        }
+        for (long end = System.nanoTime() + lagNanos; end - System.nanoTime() > 0; ) {
+            LockSupport.parkNanos(end - System.nanoTime());
+        }
     }
 
     /**

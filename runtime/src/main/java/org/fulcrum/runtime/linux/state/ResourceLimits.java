@@ -216,4 +216,10 @@ public final class ResourceLimits {
         }
         return mayLock;
     }
+
+    /** Returns whether a process has a limit on the size of its mappings. */
+    public static boolean limitsMappings(int pid) {
+        List<Long> limits = all(pid);
+        return limits.isEmpty() || limits.get(2 * RLIMIT_AS) != -1 || limits.get(2 * RLIMIT_DATA) != -1;
+    }
 }

@@ -10,7 +10,7 @@ import org.fulcrum.runtime.abi.Nr;
  * waited for a processor although the caller occupied one. Reads the number of runnable threads from /proc/loadavg, at
  * most once per millisecond. Thread-safe.
  */
-final class IdleProcessors {
+public final class IdleProcessors {
     private static final long INTERVAL_NANOS = 1_000_000;
 
     /** Most counts are too high, because the kernel also counts threads that have just begun to sleep (Linux 6.12). */
@@ -46,6 +46,11 @@ final class IdleProcessors {
             idleUntilNanos = nowNanos + VALID_NANOS;
             nextCountNanos.set(nowNanos + VALID_NANOS / 2);
         }
+    }
+
+    /** Returns the number of processors that have no thread to run at this moment. May be negative. */
+    public static int now() {
+        return OF_NODE.processors - countRunnableThreads();
     }
 
     /** Returns whether a thread can poll without taking a processor from other threads. */

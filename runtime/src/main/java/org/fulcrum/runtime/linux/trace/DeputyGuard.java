@@ -36,6 +36,13 @@ public final class DeputyGuard implements AutoCloseable {
         memory.pinTo(file);
     }
 
+    /** Returns a further access to the guarded memory, for another thread. */
+    public RemoteMemory newAccess() {
+        RemoteMemory memory = new RemoteMemory();
+        memory.pinTo(file);
+        return memory;
+    }
+
     /** Returns whether the process is known to run the same program as before. */
     public boolean isIntact() {
         return auxiliaryVector.length > 0 && Arrays.equals(auxiliaryVector, readVector());

@@ -19,24 +19,31 @@ import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.guest.MemoryPromises;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.job.EarlyProcesses;
 import org.fulcrum.runtime.linux.job.NewFamily;
 import org.fulcrum.runtime.linux.job.NewFiles;
 import org.fulcrum.runtime.linux.job.NewMember;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.linux.job.SharingProof;
 import org.fulcrum.runtime.linux.job.StaleCaches;
+import org.fulcrum.runtime.linux.measure.NodeMemory;
+import org.fulcrum.runtime.linux.memory.Adoption;
+import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.job.EarlyFamily;
 import org.fulcrum.runtime.platform.job.FamilyPlan;
 import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.platform.job.Relay;
+import org.fulcrum.runtime.precopy.PrecopyReceiver;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -59,6 +66,8 @@ final class JobArrival implements AutoCloseable {
     private @Nullable Agent root;
     private @Nullable UserAgent agent;
     private @Nullable Handover handover;
+    private @Nullable EarlyProcesses early;
+    private @Nullable PrecopyReceiver precopy;
 
     JobArrival(JobContext context, Handovers handovers, MoveRecords records, JobLink link, JobMessage.Offer offer) {
         this.context = context;
@@ -83,6 +92,7 @@ final class JobArrival implements AutoCloseable {
                                     NewFiles.compare(agent(), context.moves().hashes(), file))
                             .toList()));
                 case JobMessage.Begin begin -> begin(begin);
+                case JobMessage.Stage stage -> stage(stage);
                 case JobMessage.Build build -> {
                     link.stream().socket().timeout(JobLink.STEP_TIMEOUT_MILLIS);
                     receive(build, Objects.requireNonNull(handover, "the move has not begun"));
@@ -136,6 +146,55 @@ final class JobArrival implements AutoCloseable {
                 Frames.PURPOSE_PAGES, server.holderAt(link.stream()), JobLink.STEP_TIMEOUT_MILLIS, pages::complete)));
     }
 
+    /** Creates the processes that receive memory while the job runs. The rounds may take any time. */
+    private void stage(JobMessage.Stage stage) throws IOException {
+        if (handover == null || early != null) {
+            throw new IOException("received a message that does not belong to this step of a move");
+        }
+        EarlyProcesses processes = new EarlyProcesses(root(), stage.family(), stage.clocks());
+        early = processes;
+        handover.claim(ProcessId.of(processes.keeperPid()));
+        MemoryPromises.Promise promise = promises.getLast();
+        StreamServer server = context.moves().server();
+        precopy = new PrecopyReceiver(server, server.holderAt(link.stream()), new PrecopyReceiver.Target() {
+            @Override
+            public StagedMemory stage(int pid) throws IOException {
+                return processes.stage(pid);
+            }
+
+            @Override
+            public void admit(long bytes) throws IOException {
+                if (!promise.raise(bytes, () -> NodeMemory.availableBytes() - GuestBodies.SPARE_BYTES)) {
+                    throw new IOException("the job has grown, and " + context.self() + " has too little free memory");
+                }
+            }
+        });
+        promise.takenBy(processes.localPids());
+        link.stream().socket().timeout(0);
+        link.send(new JobMessage.Begun(precopy.token()));
+    }
+
+    /** Returns the keeper, and the staged processes if the frozen job still fits them. */
+    private EarlyProcesses firstProcesses(JobMessage.Build build) throws IOException {
+        if (precopy != null) {
+            precopy.endRounds();
+        }
+        if (early == null || !build.isStaged()) {
+            closeStaged();
+            early = new EarlyProcesses(root(), new EarlyFamily(List.of()), build.clocks());
+        }
+        return early;
+    }
+
+    private void closeStaged() {
+        if (precopy != null) {
+            precopy.close();
+        }
+        if (early != null) {
+            early.close();
+        }
+    }
+
     private void receive(JobMessage.Build build, Handover begun) throws IOException {
         JobImage image = build.image();
         if (!context.home().scratchDirectories().containsAll(image.scratchDirectories())) {
@@ -143,7 +202,7 @@ final class JobArrival implements AutoCloseable {
                     "this node has other scratch directories; give run.scratch the same value on all nodes");
         }
         String moveId = begun.record().moveId();
-        try (NewFamily family = new NewFamily(root(), image, offer.user(), build.clocks());
+        try (NewFamily family = new NewFamily(firstProcesses(build), image, offer.user());
                 DescriptorPool pool = new DescriptorPool()) {
             ProcessId keeper = ProcessId.of(family.agent(FamilyPlan.KEEPER).localPid());
             begun.claim(keeper);
@@ -210,7 +269,8 @@ final class JobArrival implements AutoCloseable {
                 NewMember process = new NewMember(family, member, offer.user(), files, captured, vdso);
                 ProcessId id = ProcessId.of(process.localPid());
                 try {
-                    process.receiveMemory(socket);
+                    process.receiveMemory(
+                            socket, precopy == null ? Adoption.NONE : precopy.adopt(member.pid(), captured));
                     completion.awaitAll();
                 } catch (IOException | RuntimeException | Error e) {
                     process.close();
@@ -232,6 +292,7 @@ final class JobArrival implements AutoCloseable {
 
     @Override
     public void close() {
+        closeStaged();
         promises.forEach(MemoryPromises.Promise::close);
         CompletableFuture<?> unusedClosing = pages.thenAccept(FrameStream::close);
         if (agent != null) {

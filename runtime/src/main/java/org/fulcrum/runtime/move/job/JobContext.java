@@ -14,7 +14,8 @@ import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.move.rules.Admission;
 import org.fulcrum.runtime.move.rules.EngineSettings;
-import org.fulcrum.runtime.move.rules.PauseEstimate;
+import org.fulcrum.runtime.move.rules.MoveEstimate;
+import org.fulcrum.runtime.move.steps.MoveActivities;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.job.JobUser;
@@ -35,7 +36,8 @@ record JobContext(
         IntFunction<CompletableFuture<MoveResult>> bringHome,
         Agent.Programs programs,
         Pumps pumps,
-        PauseEstimate pauses,
+        MoveEstimate estimate,
+        MoveActivities activities,
         JobHome home) {
 
     String self() {

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -25,6 +26,7 @@ import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.move.steps.MoveProgress;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.platform.job.Segment;
@@ -47,13 +49,21 @@ final class JobDeparture {
     private final String node;
     private final JobLink link;
     private final JobExamination examination;
-    private long frozenNanos;
-    private long resumedNanos;
-    private long pageBytes;
+    private final MoveProgress progress;
+    private final JobPrecopy precopy;
+    private boolean hasResumed;
     private List<Segment> createdSegments = List.of();
 
     JobDeparture(
-            JobContext context, Handovers handovers, Job job, String node, JobLink link, JobExamination examination) {
+            JobContext context,
+            Handovers handovers,
+            Job job,
+            String node,
+            JobLink link,
+            JobExamination examination,
+            MoveProgress progress) {
+        this.progress = progress;
+        precopy = new JobPrecopy(context, link);
         this.context = context;
         this.handovers = handovers;
         this.job = job;
@@ -63,14 +73,14 @@ final class JobDeparture {
     }
 
     MoveResult perform(Consumer<Reason> warnings) throws IOException, OperatorException {
-        long startNanos = System.nanoTime();
-        Verdict verdict = examination.verdict(true);
+        Verdict verdict = examination.verdict(true, false);
         if (!verdict.possible()) {
             return new MoveResult.Refused(blockers(verdict.reasons()));
         }
         Handover handover = handovers.begin(firstRecord());
         MoveResult failure = rolledBack(node + " has discarded its copy of the job");
         try {
+            progress.onCancel(link.stream()::cut);
             List<Reason> blockers = send(handover);
             if (blockers.isEmpty()) {
                 commit(handover);
@@ -78,13 +88,14 @@ final class JobDeparture {
                 failure = new MoveResult.Refused(blockers);
             }
         } catch (MoveFailed e) {
-            failure = e.processEnded() ? new MoveResult.Ended() : new MoveResult.RolledBack(e.reason());
+            failure = e.processEnded() ? new MoveResult.Ended() : progress.rolledBack(e.reason());
         } catch (IOException | RuntimeException | Error e) {
             LOG.debug("the move of job {} has failed", job.id(), e);
             failure = rolledBack("the move to " + node + " has failed: " + link.causeOf(e));
         } finally {
             link.stream().cut();
             handovers.finish(handover);
+            precopy.close();
         }
         if (handovers.betweenMoves(job.id(), DOUBT_TIMEOUT, () -> true).isEmpty() && !handover.hasEnded()) {
             throw new OperatorException(
@@ -93,23 +104,23 @@ final class JobDeparture {
                             + handover.doubt().orElse(node + " does not answer")
                             + "; if that machine never returns, use `fulcrum resolve`");
         }
-        long endNanos = System.nanoTime();
+
         if (handover.record().state() == JobHandover.KEPT) {
             return failure;
         }
         verdict.reasons().stream()
                 .filter(reason -> reason.severity() == Reason.Severity.WARNING)
                 .forEach(warnings);
+        if (!hasResumed) {
+            progress.programResumed();
+        }
+        MoveCost cost = progress.cost();
         return new MoveResult.Moved(new MoveCost(
-                context.self(),
-                node,
-                pageBytes + link.contentBytes(),
-                (endNanos - startNanos) / 1e6,
-                ((resumedNanos == 0 ? endNanos : resumedNanos) - frozenNanos) / 1e6));
+                cost.from(), node, cost.bytes() + link.contentBytes(), cost.totalMillis(), cost.frozenMillis()));
     }
 
-    private static MoveResult rolledBack(String cause) {
-        return new MoveResult.RolledBack(Obstacle.TARGET.blocker(cause));
+    private MoveResult rolledBack(String cause) {
+        return progress.rolledBack(Obstacle.TARGET.blocker(cause));
     }
 
     private static List<Reason> blockers(List<Reason> reasons) {
@@ -137,6 +148,8 @@ final class JobDeparture {
     /** Freezes and sends the job, and records the commit. Returns the blockers if the frozen job cannot move. */
     private List<Reason> send(Handover handover) throws IOException, MoveFailed {
         new JobFreeze(context, handover).gather();
+        progress.failIfCancelled();
+        progress.phase(MovePhase.BUILD);
         String token = link.ask(
                         new JobMessage.Begin(
                                 handover.record().moveId(), handover.record().terms()),
@@ -147,6 +160,8 @@ final class JobDeparture {
                 .server()
                 .client()
                 .open(port.getHostString(), port.getPort(), token, Frames.PURPOSE_PAGES)) {
+            progress.onCancel(pages::cut);
+            precopy.run(examination, handover, progress);
             for (int attempt = 1; ; attempt++) {
                 List<Reason> blockers = freezeAndSend(handover, pages.socket());
                 if (attempt == MAX_FREEZES || blockers.stream().noneMatch(JobExamination::isBusy)) {
@@ -159,7 +174,9 @@ final class JobDeparture {
     }
 
     private List<Reason> freezeAndSend(Handover handover, StreamSocket pages) throws IOException, MoveFailed {
-        frozenNanos = System.nanoTime();
+        progress.failIfCancelled();
+        progress.phase(MovePhase.FREEZE);
+        progress.programFrozen();
         try (JobFreeze freeze = new JobFreeze(context, handover)) {
             Set<Integer> members = freeze.freeze();
             if (!ExitWatch.runs(job.firstPid(), job.firstStartTicks())) {
@@ -171,14 +188,16 @@ final class JobDeparture {
                 if (!blockers.isEmpty()) {
                     return blockers;
                 }
-                JobSender sender = new JobSender(link, examination.agent(), found, freeze.members());
-                pageBytes = sender.pageBytes();
+                JobSender sender = new JobSender(link, examination.agent(), found, freeze.members(), precopy);
+                progress.captured(sender.processes());
                 createdSegments = found.systemV().created();
-                blockers = blockers(examination.offer(members, pageBytes + found.fileBytes(true)));
+                blockers = blockers(examination.offer(members, sender.pageBytes() + found.fileBytes(true)));
                 if (blockers.isEmpty()) {
-                    sender.send(pages, startRelays(handover.record(), found));
+                    progress.phase(MovePhase.STREAM);
+                    sender.send(pages, startRelays(handover.record(), found), progress::bytesDone);
                     context.reached(JobFaultPoint.JOB_SENT);
                     JobMessage unusedPrepared = link.receive(JobMessage.Done.class);
+                    progress.beginCommit();
                     freeze.leaveWaiting();
                     handover.succeed(
                             job,
@@ -209,7 +228,8 @@ final class JobDeparture {
         MoveRecord record = handover.record();
         JobHandover peer = link.ask(new JobMessage.Report(record.moveId(), record.state()), JobMessage.Report.class)
                 .state();
-        resumedNanos = peer.runs() ? System.nanoTime() : 0;
+        hasResumed = peer.runs();
+        progress.programResumed();
         if (handover.answer(peer) == JobHandover.LEFT) {
             createdSegments.forEach(new SegmentCalls(examination.agent())::remove);
         }

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
@@ -34,6 +35,7 @@ import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
 import org.fulcrum.runtime.platform.job.Segment;
+import org.fulcrum.runtime.precopy.WriteSampler;
 
 /** Examines a job and a possible new home, before the freeze and again after it. Used by one thread. */
 final class JobExamination implements AutoCloseable {
@@ -45,7 +47,6 @@ final class JobExamination implements AutoCloseable {
 
     private static final int MAX_NAMED_FILES = 5;
     private static final int MAX_PROCESSES = 4_096;
-    private static final double MILLIS_PER_PROCESS = 40;
 
     private final JobContext context;
     private final Job job;
@@ -131,8 +132,13 @@ final class JobExamination implements AutoCloseable {
         return reason.code().equals(Obstacle.BUSY.code());
     }
 
-    /** Examines the running job. Before a move, it pays to wait for the hashes of files. */
-    Verdict verdict(boolean waitsForHashes) throws IOException {
+    /**
+     * Examines the running job.
+     *
+     * @param waitsForHashes before a move, it pays to wait for the hashes of files
+     * @param measures whether to measure how fast the job writes, which takes 0.2 s
+     */
+    Verdict verdict(boolean waitsForHashes, boolean measures) throws IOException {
         Set<Integer> members = context.home().members(job);
         List<Reason> reasons = new ArrayList<>();
         long bytes = 0;
@@ -166,10 +172,22 @@ final class JobExamination implements AutoCloseable {
                 }
             }
         }
-        return Verdict.of(
-                reasons.stream().distinct().toList(),
-                bytes,
-                context.pauses().millis(bytes) + MILLIS_PER_PROCESS * members.size());
+        MemoryUse memory = measures && isAccepted ? WriteSampler.measure(members) : WriteSampler.assume(members);
+        // Shared memory counts in each process. The examination has counted it once, as a file.
+        MemoryUse live = new MemoryUse(
+                Math.min(bytes, memory.liveBytes()),
+                memory.hotBytes(),
+                memory.bytesPerSecond(),
+                0,
+                memory.scanMillis(),
+                memory.threads());
+        return context.estimate()
+                .verdict(
+                        reasons.stream().distinct().toList(),
+                        live.plus(MemoryUse.frozen(bytes - live.bytes(), 0)),
+                        members.size(),
+                        Optional.empty(),
+                        context.activities().complete(options.timing()));
     }
 
     /** Asks the target whether it accepts the job with this much memory. */

@@ -14,7 +14,6 @@ import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
-import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.slf4j.Logger;
@@ -86,9 +85,7 @@ final class JobFreeze implements AutoCloseable {
         }
         handover.claim(process);
         bringHome(process.pid());
-        Optional<Reason> blocker = Preflight.examineMember(process.pid()).reasons().stream()
-                .filter(reason -> !Finding.TRACED.causes(reason))
-                .findFirst();
+        Optional<Reason> blocker = Preflight.stopBlocker(process.pid());
         if (blocker.isPresent()) {
             throw new MoveFailed(blocker.get().code(), blocker.get().text());
         }

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.pages.SharedPages;
+import org.fulcrum.runtime.linux.sys.Bandwidth;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
@@ -157,6 +158,7 @@ final class JobLink implements AutoCloseable {
             if (got == 0) {
                 return;
             }
+            Bandwidth.OF_NODE.await(got);
             stream.send(CONTENT, offset, content, (int) got);
             offset += got;
             contentBytes += got;

@@ -7,6 +7,7 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.job.EarlyFamily;
 import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.JobUser;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
@@ -34,11 +35,19 @@ public sealed interface JobMessage {
     /** Announces a move. The answer is {@link Begun}. */
     record Begin(String moveId, ProcessTerms terms) implements JobMessage {}
 
-    /** Has the token of the connection for the pages. */
+    /** Asks the receiver to create processes for the rounds before the pause. The answer is {@link Begun}. */
+    record Stage(EarlyFamily family, Clocks.Reading clocks) implements JobMessage {}
+
+    /** Has the token of the connections for the pages. */
     record Begun(String pagesToken) implements JobMessage {}
 
-    /** The frozen job. The contents of its files follow, and the answer to them is {@link Done}. */
-    record Build(JobImage image, Clocks.Reading clocks, long rawLeadNanos, byte[] vdso) implements JobMessage {}
+    /**
+     * The frozen job. The contents of its files follow, and the answer to them is {@link Done}.
+     *
+     * @param isStaged whether the job is built on the processes of {@link Stage}
+     */
+    record Build(JobImage image, Clocks.Reading clocks, long rawLeadNanos, byte[] vdso, boolean isStaged)
+            implements JobMessage {}
 
     /**
      * The image of the next process, whose pages follow on their own connection. The answer to the last is

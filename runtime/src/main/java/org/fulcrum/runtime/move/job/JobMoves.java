@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
@@ -17,8 +20,10 @@ public interface JobMoves {
      *
      * @param nohup frees the job from terminals, pipes and local files of other processes
      * @param allowsCpuMismatch accepts a target whose processor lacks instructions that the job may use
+     * @param timing the wanted pause and the deadline
+     * @param cause why the job moves
      */
-    record Options(boolean nohup, boolean allowsCpuMismatch) {}
+    record Options(boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause) {}
 
     /**
      * A move for which this node has a frozen copy of the job.
@@ -41,6 +46,9 @@ public interface JobMoves {
      * @throws OperatorException {@code in-doubt} if the job stays frozen until the target answers
      */
     MoveResult move(Job job, String node, Options options, Consumer<Reason> warnings) throws OperatorException;
+
+    /** Runs a short action if a job is moving but not frozen yet. The freeze waits for the action. */
+    <T> Optional<T> beforeFreeze(Job job, Supplier<T> action);
 
     /** Returns the moves that have not ended on this node. */
     List<OpenMove> openMoves();

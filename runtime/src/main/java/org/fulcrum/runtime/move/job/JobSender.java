@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.UserAgent;
@@ -15,6 +16,7 @@ import org.fulcrum.runtime.linux.job.FrozenMember;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.linux.job.SegmentCalls;
 import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.pages.PageSelection;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.linux.sys.Kernel;
@@ -34,15 +36,20 @@ final class JobSender {
     private final UserAgent agent;
     private final JobExamination.Result found;
     private final JobInventory inventory;
+    private final JobPrecopy precopy;
+    private final boolean isStaged;
     private final List<Captured> members;
 
     private record Captured(FrozenMember frozen, CapturedProcess process, JobImage.Member member) {}
 
-    JobSender(JobLink link, UserAgent agent, JobExamination.Result found, List<FrozenMember> frozen) {
+    JobSender(
+            JobLink link, UserAgent agent, JobExamination.Result found, List<FrozenMember> frozen, JobPrecopy precopy) {
+        this.precopy = precopy;
         this.link = link;
         this.agent = agent;
         this.found = found;
         inventory = found.inventory();
+        isStaged = precopy.isUsableFor(inventory, frozen);
         try (MemberWorkers workers = new MemberWorkers(Runtime.getRuntime().availableProcessors())) {
             members = workers.map(frozen, this::capture);
         }
@@ -50,11 +57,17 @@ final class JobSender {
 
     private Captured capture(FrozenMember member) {
         MemberFiles files = inventory.filesOf(member.pid());
-        CapturedProcess process = member.capture(files);
+        CapturedProcess process = member.capture(
+                files, isStaged ? precopy.selectorOf(inventory.pidInJob(member.pid())) : PageSelection.Selector.ALL);
         return new Captured(
                 member, process, new JobImage.Member(inventory.pidInJob(member.pid()), member.settings(), files));
     }
 
+    List<CapturedProcess> processes() {
+        return members.stream().map(Captured::process).toList();
+    }
+
+    /** Returns the size of the pages that travel in the pause. */
     long pageBytes() {
         return members.stream()
                 .mapToLong(member -> member.process().pageRuns().bytes())
@@ -85,7 +98,7 @@ final class JobSender {
                 .orElseThrow();
     }
 
-    void send(StreamSocket pages, List<Relay> relays) throws IOException {
+    void send(StreamSocket pages, List<Relay> relays, LongConsumer progress) throws IOException {
         inventory.files().stream()
                 .filter(file ->
                         file.has(UsedFile.Use.WRITTEN) && found.files().get(file.index()) instanceof JobFile.Shared)
@@ -106,7 +119,8 @@ final class JobSender {
                 found.systemV().segments(),
                 relays,
                 scope.outputName());
-        link.send(new JobMessage.Build(image, Clocks.of(scope.firstPid()), Clocks.rawLeadNanos(), HomeProcess.vdso()));
+        link.send(new JobMessage.Build(
+                image, Clocks.of(scope.firstPid()), Clocks.rawLeadNanos(), HomeProcess.vdso(), isStaged));
         sendContents(agent, found.scratch());
         for (UsedFile file : inventory.files()) {
             if (found.files().get(file.index()).isCopied()) {
@@ -120,9 +134,12 @@ final class JobSender {
             link.sendAndClose(new SegmentCalls(agent).open(segment));
         }
         JobMessage unusedCreated = link.receive(JobMessage.Done.class);
+        long sentBytes = 0;
         for (Captured member : members) {
             link.send(new JobMessage.MemberImage(ImageCodec.capturedProcess(member.process())));
-            member.frozen().send(pages, member.process().pageRuns());
+            long earlierBytes = sentBytes;
+            member.frozen().send(pages, member.process().pageRuns(), done -> progress.accept(earlierBytes + done));
+            sentBytes += member.process().pageRuns().bytes();
         }
     }
 

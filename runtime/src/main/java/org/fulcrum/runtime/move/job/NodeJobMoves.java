@@ -16,9 +16,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.linux.agent.Agent;
@@ -30,8 +33,10 @@ import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.move.rules.Admission;
 import org.fulcrum.runtime.move.rules.EngineSettings;
 import org.fulcrum.runtime.move.rules.Finding;
-import org.fulcrum.runtime.move.rules.PauseEstimate;
+import org.fulcrum.runtime.move.rules.MoveEstimate;
+import org.fulcrum.runtime.move.steps.MoveActivities;
 import org.fulcrum.runtime.move.steps.MoveContext;
+import org.fulcrum.runtime.move.steps.MoveProgress;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.wire.Frames;
 import org.slf4j.Logger;
@@ -57,15 +62,16 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
             MoveContext moves,
             Admission admission,
             ManagedProcesses processes,
-            PauseEstimate pauses,
+            MoveEstimate estimate,
+            MoveActivities activities,
             IntFunction<CompletableFuture<MoveResult>> bringHome)
             throws IOException {
         Path directory = settings.programDirectory();
         Agent.Programs programs = new Agent.Programs(
                 NativePrograms.unpack("fulcrum-job", directory), NativePrograms.unpack("fulcrum-keeper", directory));
         pumps = new Pumps(settings.runDirectory());
-        contextOf =
-                home -> new JobContext(settings, moves, admission, processes, bringHome, programs, pumps, pauses, home);
+        contextOf = home -> new JobContext(
+                settings, moves, admission, processes, bringHome, programs, pumps, estimate, activities, home);
         records = new MoveRecords(settings.stateDirectory());
     }
 
@@ -146,7 +152,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         }
         try (JobLink link = node.isPresent() ? context().connect(node.get()) : null;
                 JobExamination examination = new JobExamination(context(), job, options, Optional.ofNullable(link))) {
-            return examination.verdict(false);
+            return examination.verdict(false, options.cause() == MoveCause.ORDER);
         } catch (IOException | RuntimeException e) {
             return Verdict.of(List.of(failure(job, e)), 0, 0);
         }
@@ -172,13 +178,36 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     private MoveResult perform(Job job, String node, Options options, Consumer<Reason> warnings)
             throws OperatorException {
+        MoveActivities activities = context().activities();
+        MoveProgress progress = activities.begin(
+                new ProcessKey(context().self(), job.firstPid()),
+                context().self(),
+                node,
+                "",
+                options.cause(),
+                options.timing());
+        MoveResult result = new MoveResult.Ended();
         try (JobLink link = context().connect(node);
                 JobExamination examination = new JobExamination(context(), job, options, Optional.of(link))) {
             records.removeOld();
-            return new JobDeparture(context(), handovers(), job, node, link, examination).perform(warnings);
+            result = new JobDeparture(context(), handovers(), job, node, link, examination, progress).perform(warnings);
         } catch (IOException | RuntimeException e) {
-            return new MoveResult.Refused(List.of(failure(job, e)));
+            result = new MoveResult.Refused(List.of(failure(job, e)));
+        } finally {
+            activities.forget(progress); // the events of jobs report the end
+            progress.finish(result);
         }
+        if (result.succeeded()) {
+            context().estimate().addMove(progress.figures());
+        }
+        return result;
+    }
+
+    @Override
+    public <T> Optional<T> beforeFreeze(Job job, Supplier<T> action) {
+        return ordered.contains(job.id())
+                ? context().activities().of(job.firstPid()).flatMap(move -> move.beforePause(action))
+                : Optional.empty();
     }
 
     @Override

@@ -3,21 +3,29 @@ package org.fulcrum.runtime.move.process;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.precopy.Precopy;
+import org.fulcrum.runtime.precopy.PrecopyStatus;
+import org.fulcrum.runtime.precopy.WriteSampler;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.HostFrames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The home node's end of the stream to a host. Once a deputy loop reads the stream, the loop passes on the frames about
@@ -29,6 +37,8 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
 
     private static final String HOST_FAILED = "host-failed";
     private static final int THAW_ATTEMPTS = 3;
+    private static final long POLL_MILLIS = 10;
+    private static final long MEASURE_TIMEOUT_MILLIS = 3_000;
     private static final HomecomingCause UNKNOWN_CAUSE = HomecomingCause.of("an unknown cause");
 
     private final String node;
@@ -41,6 +51,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     private volatile HomecomingCause homeCause = UNKNOWN_CAUSE;
     private volatile int endStatus;
     private volatile int protocol = NodeRelease.CURRENT.maxProtocol();
+    private volatile CompletableFuture<byte[]> measurement = CompletableFuture.completedFuture(new byte[0]);
     private long lastOrder;
 
     /** Receives the events that a host reports without a request. */
@@ -152,19 +163,69 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
         long deadline = System.nanoTime() + timeoutMillis * 1_000_000;
         while (true) {
             Frame frame = nextFrame(deadline - System.nanoTime(), type);
-            if (frame.type() == BROKEN) {
-                throw new MoveFailed("stream-broken", "lost the connection to " + node + ": " + text(frame.payload()));
-            }
-            if (frame.order() != lastOrder) {
-                continue;
-            }
-            if (frame.type() == type) {
+            if (answersLastOrder(frame) && frame.type() == type) {
                 return frame.payload();
             }
-            if (frame.type() == Frames.FAILED) {
-                throw new MoveFailed(HOST_FAILED, node + " failed at " + text(frame.payload()));
+        }
+    }
+
+    /** Fails if the frame reports an error of the latest order, or the end of the stream. */
+    private boolean answersLastOrder(Frame frame) throws MoveFailed {
+        if (frame.type() == BROKEN) {
+            throw new MoveFailed("stream-broken", "lost the connection to " + node + ": " + text(frame.payload()));
+        }
+        if (frame.order() == lastOrder && frame.type() == Frames.FAILED) {
+            throw new MoveFailed(HOST_FAILED, node + " failed at " + text(frame.payload()));
+        }
+        return frame.order() == lastOrder;
+    }
+
+    /**
+     * Makes the host copy the memory of the running body to another node. Returns when the rounds have ended, or the
+     * observer ends them. A deputy loop must read the stream.
+     */
+    public void copyWhileRunning(String host, int port, String token, MoveTiming timing, Precopy.Observer observer)
+            throws MoveFailed, IOException {
+        send(
+                Frames.PRECOPY,
+                Wire.writer()
+                        .putString(host)
+                        .putInt(port)
+                        .putString(token)
+                        .putLong(timing.pauseMillis())
+                        .putLong(timing.withinMillis())
+                        .payload());
+        PrecopyStatus status = PrecopyStatus.NONE;
+        long lastNanos = System.nanoTime();
+        for (boolean hasEnded = false; observer.continues(status) && !hasEnded; ) {
+            Frame frame = pollLoop(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            if (frame != null && answersLastOrder(frame)) {
+                status = PrecopyStatus.decode(new FrameReader(frame.payload()));
+                hasEnded = frame.type() == Frames.PRECOPIED;
+                lastNanos = System.nanoTime();
+            } else if (System.nanoTime() - lastNanos > TimeUnit.MILLISECONDS.toNanos(3 * STEP_TIMEOUT_MILLIS)) {
+                throw new MoveFailed("timeout", node + " reports no progress of the copy");
             }
         }
+    }
+
+    /** Asks the host how the body uses its memory. Empty if it does not answer within 3 s. Callable from any thread. */
+    public Optional<MemoryUse> measure() {
+        try {
+            if (measurement.isDone() && hasCommonProtocol()) {
+                measurement = new CompletableFuture<byte[]>()
+                        .completeOnTimeout(new byte[0], MEASURE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+                stream.send(Frames.MEASURE, 0, new byte[0]);
+            }
+            return Optional.of(WriteSampler.decode(new FrameReader(measurement.join())));
+        } catch (IOException noAnswer) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns why the program last had to come home. */
+    public HomecomingCause homeCause() {
+        return homeCause;
     }
 
     private Frame nextFrame(long nanos, int type) throws MoveFailed {
@@ -188,12 +249,16 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     }
 
     private Frame nextFromLoop(long nanos, int type) throws MoveFailed {
+        Frame frame = pollLoop(nanos);
+        if (frame == null) {
+            throw new MoveFailed("timeout", node + " did not answer in time (expected frame " + type + ")");
+        }
+        return frame;
+    }
+
+    private @Nullable Frame pollLoop(long nanos) throws MoveFailed {
         try {
-            Frame frame = answers.poll(Math.max(1, nanos), TimeUnit.NANOSECONDS);
-            if (frame == null) {
-                throw new MoveFailed("timeout", node + " did not answer in time (expected frame " + type + ")");
-            }
-            return frame;
+            return answers.poll(Math.max(1, nanos), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MoveFailed("interrupted", "interrupted while waiting for " + node);
@@ -212,6 +277,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     public void control(int type, long sequence, byte[] payload) {
         switch (type) {
             case Frames.NEED_HOME -> requestHomecoming(homecomingCause(payload));
+            case Frames.MEASURED -> measurement.complete(payload);
             case Frames.EXITED -> {
                 endStatus = status(payload);
                 reportEvent(HostMessage.BODY_ENDED);
@@ -277,11 +343,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
         try {
             FrameReader image = new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS));
             CapturedProcess sent = frames().image(image);
-            return new CapturedProcess(
-                    HostImage.checked(pid, sent.image(), before, server.isFromOtherSite(stream)),
-                    sent.pageRuns(),
-                    sent.wholeMappings(),
-                    sent.usage());
+            return sent.with(HostImage.checked(pid, sent.image(), before, server.isFromOtherSite(stream)));
         } catch (IOException e) {
             throw new MoveFailed("bad-image", node + " sent an unreadable image of the process: " + e.getMessage());
         }

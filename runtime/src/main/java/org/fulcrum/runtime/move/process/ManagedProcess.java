@@ -322,6 +322,11 @@ public final class ManagedProcess {
         return away != null && away.link() == link && residency.receive(event);
     }
 
+    /** Returns whether the program waits for a homecoming that has not begun. */
+    public synchronized boolean needsHome() {
+        return residency.needsHome();
+    }
+
     synchronized void markLost() {
         residency.markLost();
     }

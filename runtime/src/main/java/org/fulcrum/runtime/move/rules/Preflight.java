@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.linux.files.ReadLeases;
 import org.fulcrum.runtime.linux.proc.DescriptorTable;
+import org.fulcrum.runtime.linux.proc.PinnedPages;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.Vma;
@@ -74,6 +76,24 @@ public final class Preflight {
         checkState(pid, reasons);
         checkTimers(pid, reasons);
         return new Findings(reasons, anonymousBytes(pid));
+    }
+
+    /** Returns a note if the memory of a process at home cannot be copied while the process runs. */
+    public static Optional<Reason> frozenCopyNote(int pid, MemoryUse use) {
+        return use.liveBytes() > 0
+                ? Optional.empty()
+                : PinnedPages.cause(pid)
+                        .map(cause -> Reason.note(
+                                "frozen-copy",
+                                "process " + pid + " is frozen while its whole memory is copied, because " + cause));
+    }
+
+    /** Returns why the runtime must not stop a running process now. */
+    public static Optional<Reason> stopBlocker(int pid) {
+        // The tracer of the previous stop may still be ending. A debugger makes the stop itself fail.
+        return examineMember(pid).reasons().stream()
+                .filter(reason -> !Finding.TRACED.causes(reason))
+                .findFirst();
     }
 
     /**

@@ -1,25 +1,36 @@
 package org.fulcrum.runtime.move.steps;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.home.DeputyLoop;
+import org.fulcrum.runtime.linux.deputy.DeputyMemory;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.files.ReadLeases;
 import org.fulcrum.runtime.linux.proc.DescriptorTable;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.Vma;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The commit of a move from home to a host. The process at home becomes the deputy. */
 final class Departure implements MoveCommit {
+    private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
+
     private final ManagedProcess process;
     private final HomeSource source;
     private final NewBody body;
     private final MoveContext context;
+    private final List<Vma> unfreed = new ArrayList<>();
     private @Nullable Deputy deputy;
 
     Departure(ManagedProcess process, HomeSource source, NewBody body, MoveContext context) {
@@ -82,7 +93,7 @@ final class Departure implements MoveCommit {
 
     @Override
     public void park(ProcessImage image) {
-        deputy = source.frozen().park(image);
+        deputy = source.frozen().park(image, unfreed::add);
         context.mailboxes().hideMailbox(process.key(), process.uid());
         body.link().readByLoop(true);
         context.journal().recordAway(process, process.epoch() + 1, image, body.location(Stage.PARKED));
@@ -94,6 +105,18 @@ final class Departure implements MoveCommit {
         DeputyLoop loop = DeputyLoops.create(process, parked, body.link(), context, true);
         process.commit(new ManagedProcess.Away(parked, loop, body.link(), image, body.location(Stage.PARKED)));
         loop.start();
+        source.afterCommit(() -> freeMemory(parked));
+    }
+
+    private void freeMemory(Deputy parked) {
+        try {
+            DeputyMemory.freeLater(parked, unfreed);
+        } catch (KernelException e) {
+            if (e.errno() == Errno.ETIMEDOUT) {
+                throw e; // a homecoming needs empty memory, and the repair frees it
+            }
+            LOG.debug("deputy {} has ended before its memory was free", process.key(), e);
+        }
     }
 
     @Override

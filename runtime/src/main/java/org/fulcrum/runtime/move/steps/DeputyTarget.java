@@ -11,8 +11,13 @@ import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.deputy.ListenerCalls;
+import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.PageRound;
+import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.linux.trace.TraceeEnded;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.move.process.HostLink;
@@ -20,12 +25,16 @@ import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.precopy.PrecopyReceiver;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The deputy as the target of a move: the deputy becomes the program again. */
-final class DeputyTarget implements MoveTarget {
+final class DeputyTarget implements MoveTarget, PrecopyReceiver.Target {
+    private static final Logger LOG = LoggerFactory.getLogger(DeputyTarget.class);
     private static final String HOME_FAILED = "home-failed";
 
     private final ManagedProcess process;
@@ -36,7 +45,9 @@ final class DeputyTarget implements MoveTarget {
     private final CompletableFuture<FrameStream> pagesStream = new CompletableFuture<>();
     private @Nullable String pagesToken;
     private @Nullable HomeProcess stopped;
-    private MemoryPromises.@Nullable Promise promise;
+    private @Nullable PrecopyReceiver precopy;
+
+    private final MemoryPromises.Promise promise;
     /** Makes the deputy serve its body again. Null while only a takeover from the journal can do this. */
     private @Nullable Runnable rollback = () -> {};
 
@@ -51,6 +62,8 @@ final class DeputyTarget implements MoveTarget {
         this.progress = progress;
         this.streamAddress = streamAddress;
         this.context = context;
+        promise = context.promises().promise(0);
+        promise.takenBy(process.pid());
     }
 
     @Override
@@ -66,12 +79,39 @@ final class DeputyTarget implements MoveTarget {
                 server.holderAt(away.link().stream()),
                 HostLink.STEP_TIMEOUT_MILLIS,
                 pagesStream::complete);
-        return new Preparation(new PagesAddress(streamAddress, server.port(), pagesToken), TargetFiles.ALL);
+        progress.onCancel(() -> {
+            CompletableFuture<?> unusedCut = pagesStream.thenAccept(FrameStream::cut);
+        });
+        // The copied memory would count towards a limit, and calls of the program could fail.
+        if (!ResourceLimits.limitsMappings(process.pid())) {
+            precopy = new PrecopyReceiver(server, server.holderAt(away.link().stream()), this);
+        }
+        return new Preparation(
+                new PagesAddress(streamAddress, server.port(), pagesToken, precopy == null ? "" : precopy.token()),
+                TargetFiles.ALL);
+    }
+
+    @Override
+    public StagedMemory stage(int id) throws IOException {
+        if (id != 0) {
+            throw new IOException("a deputy is only one process");
+        }
+        ListenerCalls listener = away.deputy().listenerCalls();
+        return new StagedMemory(process.pid(), listener::call, listener.openMemory());
+    }
+
+    /** A program may always come home. */
+    @Override
+    public void admit(long bytes) {
+        promise.raise(bytes, () -> Long.MAX_VALUE);
     }
 
     @Override
     public void receiveImage(CapturedProcess captured) throws MoveFailed {
         ProcessImage image = captured.image();
+        if (precopy != null) {
+            precopy.endRounds();
+        }
         rollback = null;
         away.loop().stop();
         away.link().readByLoop(false);
@@ -79,8 +119,7 @@ final class DeputyTarget implements MoveTarget {
                 .recordAway(process, process.epoch(), image, away.location().withStage(Stage.RETURNING));
         stopped = stopThreads(image);
         rollback = () -> serveAgain(stopped().parkAgain(image), image);
-        promise = context.promises().promise(captured.pageRuns().bytes());
-        promise.takenBy(process.pid());
+        admit(captured.bytes());
     }
 
     /** Stops the deputy's threads. This fails if a debugger traces them, for example. */
@@ -103,7 +142,8 @@ final class DeputyTarget implements MoveTarget {
     @Override
     public void receivePages(CapturedProcess captured) throws MoveFailed {
         try {
-            stopped().layOut(localImage(captured.image()), captured.pageRuns());
+            Adoption adoption = precopy == null ? Adoption.NONE : precopy.adopt(0, captured);
+            stopped().layOut(localImage(captured.image()), captured.pageRuns(), adoption);
             try (FrameStream pages = pagesStream.get(HostLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
                 PageRound.Headers headers = () -> away.link().frames().pageRound(pages.socket(), captured.pageRuns());
                 stopped().receive(pages.socket(), headers, progress::bytesDone);
@@ -117,7 +157,7 @@ final class DeputyTarget implements MoveTarget {
         } catch (RuntimeException | Error e) {
             throw new MoveFailed(HOME_FAILED, "cannot restore the program at home: " + Failures.describe(e));
         } finally {
-            endPromise();
+            promise.close();
         }
     }
 
@@ -169,16 +209,21 @@ final class DeputyTarget implements MoveTarget {
         // the process at home stays, as the deputy or as the program
     }
 
-    private void endPromise() {
-        if (promise != null) {
-            promise.close();
-            promise = null;
+    /** Frees the copied memory in a deputy that still serves calls. If it was stopped, parking has freed its memory. */
+    private void discardCopy(PrecopyReceiver receiver) {
+        try (receiver) {
+            receiver.discard();
+        } catch (KernelException stoppedOrEnded) {
+            LOG.debug("deputy {} executes no more calls", process.key(), stoppedOrEnded);
         }
     }
 
     @Override
     public void close() {
-        endPromise();
+        if (precopy != null) {
+            discardCopy(precopy);
+        }
+        promise.close();
         if (pagesToken != null) {
             context.server().revokeToken(pagesToken);
         }

@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveOrder;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.move.process.ManagedProcess;
@@ -17,12 +19,13 @@ import org.fulcrum.runtime.move.rules.Admission;
 import org.fulcrum.runtime.move.rules.EngineSettings;
 import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Limits;
-import org.fulcrum.runtime.move.rules.PauseEstimate;
+import org.fulcrum.runtime.move.rules.MoveEstimate;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.precopy.WriteSampler;
 
 /** Checks whether a process can move, estimates the pause, and reserves a place on the target node. Thread-safe. */
 public final class Examination {
@@ -34,18 +37,22 @@ public final class Examination {
     private final CpuFeatures cpu;
     private final Peers peers;
     private final FileComparisons files;
-    private final PauseEstimate pauseEstimate;
+    private final MoveEstimate estimate;
     private final LongSupplier awayCount;
 
     public Examination(
-            EngineSettings settings, Peers peers, PauseEstimate pauses, FileComparisons files, LongSupplier awayCount) {
+            EngineSettings settings,
+            Peers peers,
+            MoveEstimate estimate,
+            FileComparisons files,
+            LongSupplier awayCount) {
         this.awayCount = awayCount;
         this.files = files;
         this.nodeName = settings.nodeName();
         this.site = settings.site();
         this.cpu = settings.cpu();
         this.peers = peers;
-        this.pauseEstimate = pauses;
+        this.estimate = estimate;
     }
 
     /**
@@ -56,8 +63,32 @@ public final class Examination {
      */
     public record Result(Verdict verdict, Optional<Reservation.Reply> reservation) {}
 
-    /** Returns whether a process could move to a node. If {@code node} is empty, checks only the process itself. */
-    public Verdict verdict(ManagedProcess process, Optional<String> node) throws OperatorException {
+    /**
+     * Returns whether a process could move to a node. If {@code node} is empty, checks only the process itself.
+     *
+     * @param measures whether to measure how fast the process writes, which takes 0.2 s; otherwise it is assumed to
+     *     rest
+     */
+    public Verdict verdict(ManagedProcess process, Optional<String> node, MoveTiming timing, boolean measures)
+            throws OperatorException {
+        Verdict found = examine(process, node);
+        ManagedProcess.Away away = process.away();
+        Optional<MemoryUse> measured = !measures || !found.possible()
+                ? Optional.empty()
+                : away == null
+                        ? Optional.of(WriteSampler.measure(List.of(process.pid())))
+                        : away.link().measure();
+        MemoryUse use = measured.orElseGet(() -> away == null
+                ? WriteSampler.assume(List.of(process.pid()))
+                : WriteSampler.assume(
+                        found.estimatedBytes(), away.image().threads().size()));
+        long fileBytes = away == null ? Math.max(0, found.estimatedBytes() - use.bytes()) : 0;
+        List<Reason> reasons = new ArrayList<>(found.reasons());
+        Preflight.frozenCopyNote(process.pid(), use).ifPresent(reasons::add);
+        return estimate.verdict(reasons, use.plus(MemoryUse.frozen(fileBytes, 0)), 1, node, timing);
+    }
+
+    private Verdict examine(ManagedProcess process, Optional<String> node) throws OperatorException {
         Preflight.Findings findings = findings(process, process.state() == State.AT_HOME);
         List<Reason> reasons = new ArrayList<>(findings.reasons());
         reasons.addAll(ownKernelNotes());
@@ -149,8 +180,8 @@ public final class Examination {
         return cpu.without(process.withheld());
     }
 
-    private Verdict verdict(List<Reason> reasons, long bytes) {
-        return Verdict.of(reasons, bytes, pauseEstimate.millis(bytes));
+    private static Verdict verdict(List<Reason> reasons, long bytes) {
+        return Verdict.of(reasons, bytes, 0);
     }
 
     /**

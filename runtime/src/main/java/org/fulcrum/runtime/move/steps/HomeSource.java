@@ -1,7 +1,11 @@
 package org.fulcrum.runtime.move.steps;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.capture.CaptureSequence;
 import org.fulcrum.runtime.capture.StoppedProcess;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
@@ -12,20 +16,28 @@ import org.fulcrum.runtime.linux.state.UsageReader;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
+import org.fulcrum.runtime.precopy.Precopy;
+import org.fulcrum.runtime.precopy.ProcessAtHome;
 import org.fulcrum.runtime.wire.Frames;
 import org.jspecify.annotations.Nullable;
 
 /** The process at home as the source of a move. */
 final class HomeSource implements MoveSource, StoppedProcess {
+    private static final String NEW_PRIVILEGES =
+            "the process has just started a program with more rights than its user";
+
     private final ManagedProcess process;
     private final MoveProgress progress;
     private final MoveContext context;
     private final HomeProcess.CrashRecord record;
+    private final Precopy precopy = new Precopy();
+    private Runnable afterCommit = () -> {};
     private @Nullable FrameStream pagesStream;
     private @Nullable HomeProcess frozen;
     /** The state with which the program resumes if the move fails; null before the capture. */
@@ -57,6 +69,45 @@ final class HomeSource implements MoveSource, StoppedProcess {
     }
 
     @Override
+    public void copyWhileRunning(PagesAddress target) throws MoveFailed {
+        if (Precopy.candidates(List.of(process.pid()), progress.timing()).isEmpty()) {
+            return;
+        }
+        try {
+            progress.continues(precopy.run(
+                    Map.of(0, new ProcessAtHome(process.pid(), record, this::stopBlocker)),
+                    () -> context.server()
+                            .client()
+                            .open(target.host(), target.port(), target.precopyToken(), Frames.PURPOSE_PRECOPY),
+                    progress.timing(),
+                    progress));
+        } catch (IOException e) {
+            throw new MoveFailed("pages", "cannot copy the memory to " + progress.to() + ": " + e.getMessage());
+        } catch (RuntimeException | Error e) {
+            throw new MoveBroken(e); // the process may be held in its waiting loop
+        }
+        // The examination is old by now. The capture checks mappings and descriptors again, but not the rest.
+        Optional<Reason> blocker = Preflight.stopBlocker(process.pid());
+        if (blocker.isPresent() || !process.survives()) {
+            throw new MoveFailed(
+                    blocker.map(Reason::code).orElse("ended"),
+                    blocker.map(Reason::text).orElse("the process has ended"),
+                    !process.survives());
+        }
+    }
+
+    private Optional<String> stopBlocker() {
+        return !process.wasPrivilegedAtOrder() && process.isPrivileged()
+                ? Optional.of(NEW_PRIVILEGES)
+                : Preflight.stopBlocker(process.pid()).map(Reason::text);
+    }
+
+    /** Sets work that must follow the commit, when the program runs and its calls are served. */
+    void afterCommit(Runnable work) {
+        afterCommit = work;
+    }
+
+    @Override
     public void freeze() {
         process.saveCommand(CommandLine.of(process.pid()));
         try {
@@ -69,10 +120,9 @@ final class HomeSource implements MoveSource, StoppedProcess {
     @Override
     public CapturedProcess capture(TargetFiles files) throws MoveFailed {
         if (!process.wasPrivilegedAtOrder() && process.isPrivileged()) {
-            throw new MoveFailed(
-                    Finding.PRIVILEGED.code(), "the process has just started a program with more rights than its user");
+            throw new MoveFailed(Finding.PRIVILEGED.code(), NEW_PRIVILEGES);
         }
-        return CaptureSequence.capture(process.key(), this, files::missingFor);
+        return CaptureSequence.capture(process.key(), this, files::missingFor, precopy.selectorOf(0));
     }
 
     @Override
@@ -138,7 +188,7 @@ final class HomeSource implements MoveSource, StoppedProcess {
 
     @Override
     public void release() {
-        // the process stays, as the deputy
+        afterCommit.run(); // the process stays, as the deputy
     }
 
     @Override
@@ -148,6 +198,7 @@ final class HomeSource implements MoveSource, StoppedProcess {
                 frozen.close();
             }
         } finally {
+            precopy.close();
             if (pagesStream != null) {
                 pagesStream.close();
             }

@@ -10,6 +10,7 @@ import org.fulcrum.runtime.move.process.HostLink;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
@@ -20,8 +21,8 @@ import org.fulcrum.runtime.wire.StreamServer;
  * A body on its host as the source of a move. The pages go directly to the target, and the image goes to the home node.
  */
 final class HostSource implements MoveSource {
-    /** Slowest transfer of pages for which the home node waits: 1 MB/s. The hosts notice a stalled transfer. */
-    private static final long MIN_BYTES_PER_MILLI = 1_000;
+    /** Slowest transfer of pages for which the home node waits: 250 kB/s. The hosts notice a stalled transfer. */
+    private static final long MIN_BYTES_PER_MILLI = 250;
 
     private final ManagedProcess process;
     private final ManagedProcess.Away away;
@@ -38,6 +39,34 @@ final class HostSource implements MoveSource {
     @Override
     public void connectPages(PagesAddress target) throws MoveFailed {
         away.link().connectPages(target.host(), target.port(), target.token());
+    }
+
+    @Override
+    public void copyWhileRunning(PagesAddress target) throws MoveFailed {
+        if (target.precopyToken().isEmpty()
+                || !away.link().hasCommonProtocol()
+                || progress.timing().withinMillis() == 0) {
+            return;
+        }
+        try {
+            away.link()
+                    .copyWhileRunning(
+                            target.host(),
+                            target.port(),
+                            target.precopyToken(),
+                            progress.timing(),
+                            status -> progress.continues(status) && !process.needsHome());
+        } catch (IOException e) {
+            throw new MoveFailed("pages", "cannot copy the memory to " + progress.to() + ": " + e.getMessage());
+        }
+        // A program that waits for its home node must not wait for the rest of a copy to another host.
+        HomecomingCause cause = away.link().homeCause();
+        if (process.needsHome()
+                && progress.hasRounds()
+                && cause.kind() != HomecomingCause.Kind.HOST_STOPS
+                && !progress.to().equals(process.key().home())) {
+            throw new MoveFailed("needs-home", "the program must come home: " + cause.describe(process.pid()));
+        }
     }
 
     /** Stops only the relay of signals. The host stops and captures the body on a single order. */

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.move.steps;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.move.process.MoveFailed;
@@ -62,45 +63,47 @@ public final class Move {
 
     private MoveTarget.Preparation prepare() throws MoveFailed {
         target.connect();
-        done(MoveStep.CONNECT);
+        passed(MoveStep.CONNECT);
         MoveTarget.Preparation preparation = target.prepare();
-        done(MoveStep.PREPARE);
+        passed(MoveStep.PREPARE);
         return preparation;
     }
 
     private ProcessImage copy(MoveTarget.Preparation preparation) throws MoveFailed {
         source.connectPages(preparation.pages());
-        done(MoveStep.CONNECT_PAGES);
+        passed(MoveStep.CONNECT_PAGES);
 
+        source.copyWhileRunning(preparation.pages());
+        TargetFiles files = progress.hasRounds() ? target.unchanged(preparation.files()) : preparation.files();
         progress.phase(MovePhase.FREEZE);
         progress.programFrozen();
         source.freeze();
-        done(MoveStep.FREEZE);
-        CapturedProcess captured = source.capture(preparation.files());
+        passed(MoveStep.FREEZE);
+        CapturedProcess captured = source.capture(files);
         commit.examine(captured.image());
-        done(MoveStep.CAPTURE);
+        passed(MoveStep.CAPTURE);
 
         PageRuns pages = captured.pageRuns();
-        progress.bytesTotal(pages.bytes());
+        progress.captured(List.of(captured));
         progress.phase(MovePhase.STREAM);
         target.receiveImage(captured);
-        done(MoveStep.SEND_IMAGE);
+        passed(MoveStep.SEND_IMAGE);
         source.sendPages(pages);
         target.receivePages(captured);
         source.awaitPagesSent(pages);
         progress.bytesDone(pages.bytes());
-        done(MoveStep.SEND_PAGES);
+        passed(MoveStep.SEND_PAGES);
         target.complete(captured);
-        done(MoveStep.COMPLETE);
+        passed(MoveStep.COMPLETE);
         return captured.image();
     }
 
     private void commit(ProcessImage image) throws MoveFailed {
-        progress.phase(MovePhase.COMMIT);
+        progress.beginCommit();
         commit.start(image);
-        done(MoveStep.START);
+        passed(MoveStep.START);
         commit.reserve();
-        done(MoveStep.RESERVE);
+        passed(MoveStep.RESERVE);
         commit.record(image);
         committed = true;
     }
@@ -134,6 +137,12 @@ public final class Move {
             throw new MoveBroken(e);
         }
         throw new MoveBroken(failure);
+    }
+
+    /** Ends a step before the commit. */
+    private void passed(MoveStep step) throws MoveFailed {
+        done(step);
+        progress.failIfCancelled();
     }
 
     private void done(MoveStep step) {

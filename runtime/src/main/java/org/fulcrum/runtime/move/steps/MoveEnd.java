@@ -19,7 +19,7 @@ public final class MoveEnd {
             return succeed(process, progress);
         } catch (MoveFailed e) {
             process.endMove();
-            return e.processEnded() ? new MoveResult.Ended() : new MoveResult.RolledBack(e.reason());
+            return e.processEnded() ? new MoveResult.Ended() : progress.rolledBack(e.reason());
         } catch (TraceeEnded e) {
             process.endMove();
             return new MoveResult.Ended();
@@ -27,7 +27,7 @@ public final class MoveEnd {
             throw e;
         } catch (RuntimeException | Error e) {
             process.endMove();
-            return new MoveResult.RolledBack(Reason.blocker("internal", Failures.describe(e)));
+            return progress.rolledBack(Reason.blocker("internal", Failures.describe(e)));
         }
     }
 

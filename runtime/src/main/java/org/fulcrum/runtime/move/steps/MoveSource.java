@@ -9,6 +9,9 @@ public interface MoveSource extends AutoCloseable {
     /** Opens the connection for the pages. The program still runs, because a handshake is slow. */
     void connectPages(PagesAddress target) throws MoveFailed;
 
+    /** Copies memory in rounds while the program runs, until the rest fits into the wanted pause. */
+    default void copyWhileRunning(PagesAddress target) throws MoveFailed {}
+
     /** Begins the pause of the program. All threads are stopped at the latest when {@link #capture} returns. */
     void freeze() throws MoveFailed;
 

@@ -19,6 +19,11 @@ public interface MoveTarget extends AutoCloseable {
     /** Does all work that is possible without the image. The program still runs. */
     Preparation prepare() throws MoveFailed;
 
+    /** Returns the files of the target without those that have changed at home since {@link #prepare}. */
+    default TargetFiles unchanged(TargetFiles files) throws MoveFailed {
+        return files;
+    }
+
     /** Passes the image to the target. Afterwards the source may send pages. */
     void receiveImage(CapturedProcess captured) throws MoveFailed;
 

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.move.steps;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -86,6 +87,7 @@ final class NewBody implements MoveTarget {
         } catch (IOException e) {
             throw new MoveFailed("unreachable", "cannot connect to " + progress.to() + ": " + e.getMessage());
         }
+        progress.onCancel(link().stream()::cut); // the host then ends the body, and every transfer to it
         request = createRequest();
     }
 
@@ -158,11 +160,24 @@ final class NewBody implements MoveTarget {
             }
             comparedPaths = sent.files().stream().map(FileIdentity::path).collect(Collectors.toSet());
             return new Preparation(
-                    new PagesAddress(reservation.host(), reservation.port(), pagesToken),
+                    new PagesAddress(
+                            reservation.host(), reservation.port(), pagesToken, r.string(StreamServer.MAX_TOKEN_BYTES)),
                     new TargetFiles(false, comparedPaths, missing));
         } catch (IOException e) {
             throw new MoveFailed("bad-answer", link().node() + " sent an unreadable answer: " + e.getMessage());
         }
+    }
+
+    @Override
+    public TargetFiles unchanged(TargetFiles files) throws MoveFailed {
+        Set<String> stamps = Objects.requireNonNull(request).files().stream()
+                .map(FileIdentity::stamp)
+                .collect(Collectors.toSet());
+        List<String> missing = new ArrayList<>(files.missing());
+        fileIdentities().stream()
+                .filter(file -> !stamps.contains(file.stamp()))
+                .forEach(file -> missing.add(file.path()));
+        return new TargetFiles(false, files.compared(), missing);
     }
 
     /** Makes the host lay out the memory of the body. */

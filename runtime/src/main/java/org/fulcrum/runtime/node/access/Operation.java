@@ -33,6 +33,7 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
             case ControlMessage.ExplainQuestion q ->
                 on(Action.EXPLAIN, node, q.pid(), q.destination().orElse(""));
             case ControlMessage.MoveQuestion q -> on(Action.MIGRATE, node, q.pid(), "to " + q.destination());
+            case ControlMessage.CancelQuestion q -> on(Action.CANCEL, node, q.pid(), "");
             case ControlMessage.TermsQuestion q -> on(Action.CLASS, node, q.pid(), describe(q.change()));
             case ControlMessage.AvailabilityQuestion q -> on(Action.of(q.order()), node, q.reason());
             case ControlMessage.PlanQuestion q -> on(Action.DRAIN_PLAN, node, "");

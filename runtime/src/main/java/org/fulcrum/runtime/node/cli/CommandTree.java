@@ -22,6 +22,7 @@ import org.fulcrum.runtime.node.cli.job.KillVerb;
 import org.fulcrum.runtime.node.cli.job.ResolveVerb;
 import org.fulcrum.runtime.node.cli.job.WaitVerb;
 import org.fulcrum.runtime.node.cli.program.AdoptVerb;
+import org.fulcrum.runtime.node.cli.program.CancelVerb;
 import org.fulcrum.runtime.node.cli.program.ClassVerb;
 import org.fulcrum.runtime.node.cli.program.ExplainVerb;
 import org.fulcrum.runtime.node.cli.program.MigrateVerb;
@@ -60,7 +61,7 @@ public final class CommandTree {
 
     /** Returns the command line. The verb {@code node} calls {@code runner}. */
     public static CommandLine create(NodeRunner runner) {
-        return withVerbs(verbs(runner).values());
+        return withVerbs(verbs(runner, false).values());
     }
 
     /**
@@ -71,13 +72,15 @@ public final class CommandTree {
         if (List.of(args).equals(List.of("--version"))) {
             return withVerbs(List.of()).execute(args);
         }
-        Map<String, Supplier<Object>> verbs = verbs(runner);
+        Map<String, Supplier<Object>> verbs = verbs(runner, true);
         Supplier<Object> named = args.length == 0 ? null : verbs.get(args[0]);
         return withVerbs(named == null ? verbs.values() : List.of(named)).execute(args);
     }
 
-    /** Returns the verbs by name, in the order of the help text. */
-    private static Map<String, Supplier<Object>> verbs(NodeRunner runner) {
+    /**
+     * Returns the verbs by name, in the order of the help text. Only a verb that owns the process may catch signals.
+     */
+    private static Map<String, Supplier<Object>> verbs(NodeRunner runner, boolean ownsProcess) {
         Map<String, Supplier<Object>> verbs = new LinkedHashMap<>();
         verbs.put("node", () -> new NodeVerb(runner));
         verbs.put("join", JoinVerb::new);
@@ -98,7 +101,8 @@ public final class CommandTree {
         verbs.put("sites", SitesVerb::new);
         verbs.put("site", SiteVerb::new);
         verbs.put("top", TopVerb::new);
-        verbs.put("migrate", MigrateVerb::new);
+        verbs.put("migrate", () -> new MigrateVerb(ownsProcess));
+        verbs.put("cancel", CancelVerb::new);
         verbs.put("adopt", AdoptVerb::new);
         verbs.put("class", ClassVerb::new);
         verbs.put("explain", ExplainVerb::new);

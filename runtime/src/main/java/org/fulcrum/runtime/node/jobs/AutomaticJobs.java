@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.core.balance.JobAutomation;
 import org.fulcrum.runtime.move.job.Job;
@@ -32,6 +34,11 @@ record AutomaticJobs(String self, JobMover mover) implements JobSteering.Jobs {
         return job.isEmpty()
                 ? new MoveResult.Ended()
                 : mover.move(new JobMover.Order(
-                        job.get(), node, new JobMoves.Options(false, false), self, JobMover.Origin.BALANCE, reason));
+                        job.get(),
+                        node,
+                        new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.LOAD),
+                        self,
+                        JobMover.Origin.BALANCE,
+                        reason));
     }
 }

@@ -13,7 +13,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
@@ -94,8 +96,11 @@ final class JobDrain {
                 return;
             }
             flights.put(job.id(), new Flight(clockMillis.getAsLong(), bytes));
+            // Each job gets the part of the remaining time that it has of the remaining memory.
+            double part = (bytes + 1.0)
+                    / (sizes.values().stream().mapToLong(JobSize::bytes).sum() + 1.0);
             threads.execute(() -> move(new JobMover.Order(
-                    job, JobMover.BEST, options(order), askedBy, JobMover.Origin.DRAIN, "its node is drained")));
+                    job, JobMover.BEST, options(order, part), askedBy, JobMover.Origin.DRAIN, "its node is drained")));
         }
     }
 
@@ -125,8 +130,9 @@ final class JobDrain {
                 : Comparator.comparingLong(JobSize::bytes).reversed();
     }
 
-    private static JobMoves.Options options(JobDrainOrder order) {
-        return new JobMoves.Options(order.nohup(), false);
+    private static JobMoves.Options options(JobDrainOrder order, double partOfTime) {
+        return new JobMoves.Options(
+                order.nohup(), false, MoveTiming.before(order.deadline(), partOfTime), MoveCause.DRAIN);
     }
 
     private void move(JobMover.Order order) {
@@ -189,7 +195,7 @@ final class JobDrain {
         JobTargets choice = mover.targets().preview();
         List<JobDrainPlan.Step> steps = new ArrayList<>();
         for (Job job : sorted(registry.running(), order, new HashMap<>())) {
-            JobMover.Preview preview = mover.explainBest(job, options(order), choice);
+            JobMover.Preview preview = mover.explainBest(job, options(order, 1), choice);
             Verdict verdict = preview.verdict();
             steps.add(new JobDrainPlan.Step(
                     job.id(),

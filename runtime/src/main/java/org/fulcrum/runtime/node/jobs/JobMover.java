@@ -118,7 +118,8 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
     private static boolean deservesNextTarget(MoveResult result, int attempts) {
         return switch (result) {
             case MoveResult.Refused refused -> dependOnTarget(refused.reasons());
-            case MoveResult.RolledBack back -> attempts == 1 || dependOnTarget(List.of(back.reason()));
+            case MoveResult.RolledBack back ->
+                attempts == 1 && !back.isCancelled() || dependOnTarget(List.of(back.reason()));
             default -> false;
         };
     }

@@ -1,13 +1,12 @@
 package org.fulcrum.runtime.node.jobs;
 
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.linux.proc.Privileges;
@@ -32,12 +31,9 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         }
         JobMover.Preview best =
                 mover.explainBest(job, options(request), mover.targets().preview());
-        List<Reason> reasons = new ArrayList<>(best.verdict().reasons());
-        if (best.verdict().possible()) {
-            reasons.add(Reason.note("best", best.target() + " is the best other node"));
-        }
-        return Verdict.of(
-                reasons, best.verdict().estimatedBytes(), best.verdict().estimatedPauseMillis());
+        return best.verdict().possible()
+                ? best.verdict().withNote("best", best.target() + " is the best other node")
+                : best.verdict();
     }
 
     MoveResult migrate(JobRequest request, Caller caller) throws OperatorException {
@@ -54,24 +50,32 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         if (request.number() < 0 || request.number() > MAX_SIGNAL) {
             throw new OperatorException("bad-request", "there is no signal " + request.number());
         }
+        Optional<Integer> duringCopy = moves.beforeFreeze(job, () -> signal(job, request.number(), caller));
+        if (duringCopy.isPresent()) {
+            return duringCopy.get();
+        }
         // A frozen copy may be dropped with its pending signals.
         if (openMove(job.id()).isPresent() || !registry.claim(job)) {
             throw new OperatorException("job-busy", "job " + job.id() + " is moving; try again later");
         }
         try {
-            int count = 0;
-            // The first process is first, so that a script does not continue after the death of its child.
-            for (int pid : registry.members(job).stream()
-                    .sorted(Comparator.comparing(member -> member != job.firstPid()))
-                    .toList()) {
-                boolean allowed =
-                        caller.role() == Role.ADMIN || ProcFs.realId(pid, "Uid").equals(Optional.of(job.uid()));
-                count += allowed && Signals.send(pid, request.number()) == 0 ? 1 : 0;
-            }
-            return count;
+            return signal(job, request.number(), caller);
         } finally {
             registry.release(job);
         }
+    }
+
+    private int signal(Job job, int signal, Caller caller) {
+        int count = 0;
+        // The first process is first, so that a script does not continue after the death of its child.
+        for (int pid : registry.members(job).stream()
+                .sorted(Comparator.comparing(member -> member != job.firstPid()))
+                .toList()) {
+            boolean allowed =
+                    caller.role() == Role.ADMIN || ProcFs.realId(pid, "Uid").equals(Optional.of(job.uid()));
+            count += allowed && Signals.send(pid, signal) == 0 ? 1 : 0;
+        }
+        return count;
     }
 
     /** Resumes or discards the frozen copy of a job, and returns the name of this node. */
@@ -120,6 +124,7 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
     }
 
     private static JobMoves.Options options(JobRequest request) {
-        return new JobMoves.Options(request.nohup(), request.allowsCpuMismatch());
+        return new JobMoves.Options(
+                request.nohup(), request.allowsCpuMismatch(), MoveTiming.ofPause(request.number()), MoveCause.ORDER);
     }
 }

@@ -144,6 +144,11 @@ public class ClusterOperator implements Operator {
     }
 
     @Override
+    public CompletableFuture<String> cancel(ProcessKey process) {
+        return member.requests().cancelMove(process.home(), process.pid(), caller);
+    }
+
+    @Override
     public CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
         return member.requests().changeTerms(process.home(), process.pid(), change, caller);
     }

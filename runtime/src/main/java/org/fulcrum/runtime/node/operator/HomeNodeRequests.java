@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.operator;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -82,16 +81,17 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     @Override
     public Verdict explain(int pid, Optional<Destination> to, Caller caller) throws OperatorException {
         ProcessStatus process = requireOwnedProcess(pid, caller);
+        boolean measures = !caller.name().equals(Caller.RUNTIME); // the plan of a drain asks about many processes
         if (to.isEmpty()) {
-            return engine.explain(pid, Optional.empty());
+            return engine.explain(pid, Optional.empty(), measures);
         }
         BestNode.Choice choice = resolveTarget(process, to.get(), MoveOrder.PLAIN);
         if (choice.node().isEmpty()) {
             return Verdict.of(List.of(Reason.blocker("no-node", choice.reason())), 0, 0);
         }
         String target = choice.node().get();
-        Verdict verdict = engine.explain(pid, Optional.of(target));
-        return choice.reason().isEmpty() ? verdict : withNote(verdict, target + " is best. " + choice.reason());
+        Verdict verdict = engine.explain(pid, Optional.of(target), measures);
+        return choice.reason().isEmpty() ? verdict : verdict.withNote("best", target + " is best. " + choice.reason());
     }
 
     @Override
@@ -119,6 +119,14 @@ public final class HomeNodeRequests implements PeerRequestHandler {
         return caller.role() == Role.ADMIN
                 ? engine.move(pid, target.get(), signed)
                 : engine.moveUnprivileged(pid, target.get(), signed);
+    }
+
+    @Override
+    public String cancelMove(int pid, Caller caller) throws OperatorException {
+        ProcessKey key = requireOwnedProcess(pid, caller).key();
+        String target = engine.cancel(pid, caller.toString(), caller.role().includes(Role.OPERATOR));
+        manualMoves.storeOrder(key, MoveOrder.PLAIN); // otherwise, the balance would order the same move again
+        return target;
     }
 
     @Override
@@ -283,11 +291,5 @@ public final class HomeNodeRequests implements PeerRequestHandler {
                 .filter(row -> row.name().equals(process.node()) || NodeViews.accepts(row.report(), needs))
                 .map(NodeViews::knownNode)
                 .toList();
-    }
-
-    private static Verdict withNote(Verdict verdict, String note) {
-        List<Reason> reasons = new ArrayList<>(verdict.reasons());
-        reasons.add(Reason.note("best", note));
-        return Verdict.of(reasons, verdict.estimatedBytes(), verdict.estimatedPauseMillis());
     }
 }

@@ -25,6 +25,7 @@ final class ConsoleCalls {
                         fields.process("process", self),
                         Destination.parse(fields.text("to")),
                         LocalVerbs.moveOrder(fields));
+            case "cancel" -> operator.cancel(fields.process("process", self));
             case "terms" -> operator.changeTerms(fields.process("process", self), LocalVerbs.termsChange(fields));
             case "standing" ->
                 operator.orderNode(

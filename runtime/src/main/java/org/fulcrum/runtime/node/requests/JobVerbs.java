@@ -4,13 +4,13 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Verdict;
@@ -31,14 +31,14 @@ record JobVerbs(
         ClusterOperator.MemberParts member,
         Visibility view,
         RequestFields fields,
-        UnaryOperator<ProcessKey> launchedProcess) {
+        UnaryOperator<ProcessKey> launchedProcess,
+        MoveReply reply) {
     /** A signal waits at most this time for the end of a move. */
     private static final long KILL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final long KILL_PAUSE_NANOS = 250_000_000;
-    private static final long NO_WAIT_MILLIS = 300;
 
-    JsonObject answer(String verb) throws OperatorException {
+    JsonObject answer(String verb) throws OperatorException, IOException {
         return switch (verb) {
             case "jobs" -> list();
             case "job-state" -> state();
@@ -102,14 +102,42 @@ record JobVerbs(
         return LocalReplies.ok("verdict", SnapshotJson.verdict(JobJson.GSON.fromJson(verdict, Verdict.class)));
     }
 
-    private JsonObject migrate() throws OperatorException {
+    /** Cancels the move of a process. If the process itself does not move, cancels the move of its job. */
+    JsonObject cancel() throws OperatorException {
+        Optional<ProcessKey> process =
+                ProcessKey.parse(fields.text("job"), member.self()).map(launchedProcess);
+        if (process.isEmpty()) {
+            return cancelJob();
+        }
+        try {
+            return cancel(process.get());
+        } catch (OperatorException ofProcess) {
+            if (!ofProcess.code().equals("not-moving")) {
+                throw ofProcess;
+            }
+            try {
+                return cancelJob();
+            } catch (OperatorException ofJob) {
+                throw ofJob.code().equals("unknown-job") ? ofProcess : ofJob;
+            }
+        }
+    }
+
+    private JsonObject cancelJob() throws OperatorException {
         JobRow job = livingJob(id());
-        boolean waits = fields.optionalText("wait").isEmpty() || isSet("wait");
-        Optional<MoveResult> result = LocalReplies.awaitAtMost(
-                member.requests()
-                        .moveJob(job.home(), order(JobRequest.Kind.MIGRATE, job, fields.text("to"), 0), view.reader()),
-                waits ? Long.MAX_VALUE : NO_WAIT_MILLIS);
-        JsonObject answer = LocalReplies.move(result);
+        return cancel(new ProcessKey(job.home(), job.pid()));
+    }
+
+    private JsonObject cancel(ProcessKey process) throws OperatorException {
+        return LocalReplies.ok(
+                "to", new JsonPrimitive(LocalReplies.await(reply.operator().cancel(process))));
+    }
+
+    private JsonObject migrate() throws OperatorException, IOException {
+        JobRow job = livingJob(id());
+        JobRequest order = order(JobRequest.Kind.MIGRATE, job, fields.text("to"), MoveReply.pauseMillis(fields));
+        JsonObject answer = reply.await(
+                new ProcessKey(job.home(), job.pid()), member.requests().moveJob(job.home(), order, view.reader()));
         answer.addProperty("job", job.id());
         return answer;
     }
@@ -121,12 +149,10 @@ record JobVerbs(
             JobRow job = livingJob(id);
             boolean isLastTry = System.nanoTime() - deadline >= 0;
             try {
-                if (isLastTry || !job.state().equals(JobRow.MOVING)) {
-                    JsonObject answer = LocalReplies.ok(
-                            "processes", ask(job.home(), order(JobRequest.Kind.KILL, job, "", numberOrZero("signal"))));
-                    answer.addProperty("job", id);
-                    return answer;
-                }
+                JsonObject answer = LocalReplies.ok(
+                        "processes", ask(job.home(), order(JobRequest.Kind.KILL, job, "", numberOrZero("signal"))));
+                answer.addProperty("job", id);
+                return answer;
             } catch (OperatorException refused) {
                 if (isLastTry || !refused.code().equals("job-busy")) {
                     throw refused;
@@ -183,8 +209,8 @@ record JobVerbs(
                 kind, "", 0, optionalText("reason"), numberOrZero("deadlineSeconds"), isSet("nohup"), false);
     }
 
-    private JobRequest order(JobRequest.Kind kind, JobRow job, String to, int signal) {
-        return new JobRequest(kind, job.id(), job.pid(), to, signal, isSet("nohup"), isSet("allowCpuMismatch"));
+    private JobRequest order(JobRequest.Kind kind, JobRow job, String to, int number) {
+        return new JobRequest(kind, job.id(), job.pid(), to, number, isSet("nohup"), isSet("allowCpuMismatch"));
     }
 
     /** Returns the id of the job that the request names by its id or by a process. */

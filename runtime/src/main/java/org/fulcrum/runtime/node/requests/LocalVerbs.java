@@ -6,11 +6,10 @@ import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveOrder;
-import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -39,8 +38,6 @@ import org.fulcrum.runtime.security.Caller;
  * itself. The rights of a caller depend only on the uid that the kernel reports, never on the request.
  */
 public final class LocalVerbs implements VerbHandler {
-    private static final long PROGRESS_MILLIS = 500;
-    private static final long NO_WAIT_MILLIS = 300;
 
     private final ClusterOperator.MemberParts member;
     private final SelfService selfService;
@@ -76,6 +73,7 @@ public final class LocalVerbs implements VerbHandler {
             case "lanes" -> lanes(user);
             case "explain" -> explain(operator, fields);
             case "migrate" -> migrate(operator, fields, progress);
+            case "cancel" -> jobVerbs(operator, fields, progress).cancel();
             case "terms" -> terms(operator, fields);
             case "standing" -> NodeVerbs.standing(operator, fields);
             case "drain-plan" -> NodeVerbs.plan(operator, fields);
@@ -89,8 +87,17 @@ public final class LocalVerbs implements VerbHandler {
             case "events" -> securityVerbs.events(user, fields);
             case "console" -> ConsoleCalls.answer(operator, fields, member.self());
             case "move", "join", "invite", "where" -> selfService.answer(verb, fields, caller, operator, progress);
-            default -> new JobVerbs(member, access.viewOf(user), fields, this::launchedProcess).answer(verb);
+            default -> jobVerbs(operator, fields, progress).answer(verb);
         };
+    }
+
+    private JobVerbs jobVerbs(ClusterOperator operator, RequestFields fields, Progress progress) {
+        return new JobVerbs(
+                member,
+                access.viewOf(operator.caller()),
+                fields,
+                this::launchedProcess,
+                new MoveReply(operator, fields, progress));
     }
 
     /**
@@ -306,36 +313,18 @@ public final class LocalVerbs implements VerbHandler {
                 "verdict", SnapshotJson.verdict(LocalReplies.await(operator.explain(process(fields), to))));
     }
 
-    static MoveOrder moveOrder(RequestFields fields) {
+    static MoveOrder moveOrder(RequestFields fields) throws OperatorException {
         boolean mismatch =
                 fields.optionalText("allowCpuMismatch").filter("true"::equals).isPresent();
-        return mismatch ? MoveOrder.PLAIN.withCpuMismatchAllowed() : MoveOrder.PLAIN;
+        return (mismatch ? MoveOrder.PLAIN.withCpuMismatchAllowed() : MoveOrder.PLAIN)
+                .withTiming(MoveTiming.ofPause(MoveReply.pauseMillis(fields)));
     }
 
     private JsonObject migrate(ClusterOperator operator, RequestFields fields, Progress progress)
             throws OperatorException, IOException {
         ProcessKey process = process(fields);
 
-        CompletableFuture<MoveResult> pendingResult =
-                operator.move(process, Destination.parse(fields.text("to")), moveOrder(fields));
-        boolean wait = fields.optionalText("wait").map("true"::equals).orElse(true);
-        Optional<MoveResult> result = LocalReplies.awaitAtMost(pendingResult, wait ? PROGRESS_MILLIS : NO_WAIT_MILLIS);
-        while (wait && result.isEmpty()) {
-            progress.send(progressLine(operator, process));
-            result = LocalReplies.awaitAtMost(pendingResult, PROGRESS_MILLIS);
-        }
-        return LocalReplies.move(result);
-    }
-
-    private static JsonObject progressLine(ClusterOperator operator, ProcessKey process) {
-        JsonObject line = new JsonObject();
-        line.add(
-                "progress",
-                operator.snapshot().activities().stream()
-                        .filter(a -> a.process().equals(process) && a.result().isEmpty())
-                        .findFirst()
-                        .map(SnapshotJson::activity)
-                        .orElseGet(JsonObject::new));
-        return line;
+        return new MoveReply(operator, fields, progress)
+                .await(process, operator.move(process, Destination.parse(fields.text("to")), moveOrder(fields)));
     }
 }

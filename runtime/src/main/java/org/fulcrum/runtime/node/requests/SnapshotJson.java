@@ -252,6 +252,11 @@ final class SnapshotJson {
         json.addProperty("phase", a.phase().name());
         json.addProperty("bytesDone", a.bytesDone());
         json.addProperty("bytesTotal", a.bytesTotal());
+        json.addProperty("round", a.copy().round());
+        json.addProperty(
+                "remainingMillis",
+                a.copy().round() == 0 ? null : Long.valueOf(a.copy().remainingMillis()));
+        json.addProperty("runPercent", a.copy().runPercent());
         json.addProperty("ageMillis", a.ageMillis());
         json.addProperty("why", a.reason());
         json.add("result", a.result().<JsonElement>map(SnapshotJson::result).orElse(JsonNull.INSTANCE));
@@ -288,6 +293,7 @@ final class SnapshotJson {
         json.addProperty("possible", v.possible());
         json.addProperty("estimatedBytes", v.estimatedBytes());
         json.addProperty("estimatedPauseMillis", v.estimatedPauseMillis());
+        json.addProperty("estimatedTotalMillis", Math.max(v.estimatedTotalMillis(), v.estimatedPauseMillis()));
         json.add("reasons", array(v.reasons(), SnapshotJson::reason));
         return json;
     }

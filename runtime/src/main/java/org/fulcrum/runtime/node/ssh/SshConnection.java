@@ -152,6 +152,11 @@ public final class SshConnection implements Connection, Archive {
     }
 
     @Override
+    public CompletableFuture<String> cancel(ProcessKey process) {
+        return call("cancel", Map.of("process", process.toString()), String.class);
+    }
+
+    @Override
     public CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
         Map<String, Object> fields = new HashMap<>(Map.of("process", process.toString()));
         change.kind().ifPresent(kind -> fields.put("class", kind.word()));

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.core.residency;
 
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.ModelThread.Outcome;
 import org.fulcrum.runtime.core.residency.Takeover.Entry;
@@ -21,7 +22,8 @@ final class ModelMoves {
     private static final int RECONNECT_ATTEMPTS = 3;
 
     final ModelThread thread;
-    private final MoveProgress progress = new MoveProgress(1, new ProcessKey("home", 1), "", "", "", () -> {});
+    private final MoveProgress progress =
+            new MoveProgress(1, new ProcessKey("home", 1), "", "", "", MoveTiming.AT_ONCE.orPause(300), () -> {});
     private final World world;
     private final ModelHome home;
     private final ModelWires wires;

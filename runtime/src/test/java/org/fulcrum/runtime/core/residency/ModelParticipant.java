@@ -25,7 +25,7 @@ abstract class ModelParticipant {
 
     /** Returns the address of a receiver of pages. The port is its number for {@link World#sendPages}. */
     static MoveTarget.Preparation preparation(int receiver) {
-        return new MoveTarget.Preparation(new PagesAddress("", receiver, ""), TargetFiles.ALL);
+        return new MoveTarget.Preparation(new PagesAddress("", receiver, "", ""), TargetFiles.ALL);
     }
 
     /** Returns true for 1 of 16 choices. */

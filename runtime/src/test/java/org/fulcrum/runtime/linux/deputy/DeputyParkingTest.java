@@ -62,7 +62,7 @@ class DeputyParkingTest {
         int pid = sleeper.pid();
         HomeProcess leaving = HomeProcess.freeze(pid);
         ProcessImage image = leaving.capture(new HomeProcessTest.InMemoryCrashRecord());
-        Deputy deputy = leaving.park(image);
+        Deputy deputy = leaving.park(image, _ -> {});
         long surplus = deputy.mirrors().spawnMirror(deputy.mirrors().any(), deputy.minDescriptor());
         assertTrue(surplus > 0, () -> "result of spawnMirror: " + surplus);
         assertEquals(
@@ -82,7 +82,7 @@ class DeputyParkingTest {
         Sleeper sleeper = Sleeper.start();
         int pid = sleeper.pid();
         HomeProcess leaving = HomeProcess.freeze(pid);
-        Deputy deputy = leaving.park(leaving.capture(new HomeProcessTest.InMemoryCrashRecord()));
+        Deputy deputy = leaving.park(leaving.capture(new HomeProcessTest.InMemoryCrashRecord()), _ -> {});
         Mirrors mirrors = deputy.mirrors();
         int before = countDescriptors(pid);
         for (int i = 0; i < MIRRORS; i++) {
@@ -103,7 +103,7 @@ class DeputyParkingTest {
         int pid = sleeper.pid();
         Optional<String> before = ProcFs.status(pid, "FDSize");
         HomeProcess leaving = HomeProcess.freeze(pid);
-        Deputy deputy = leaving.park(leaving.capture(new HomeProcessTest.InMemoryCrashRecord()));
+        Deputy deputy = leaving.park(leaving.capture(new HomeProcessTest.InMemoryCrashRecord()), _ -> {});
         assertTrue(deputy.mirrors().spawnMirror(deputy.mirrors().any(), deputy.minDescriptor()) > 0);
         assertEquals(before, ProcFs.status(pid, "FDSize"));
         deputy.close();
@@ -117,7 +117,7 @@ class DeputyParkingTest {
         int pid = sleeper.pid();
         HomeProcess leaving = HomeProcess.freeze(pid);
         ProcessImage image = leaving.capture(new HomeProcessTest.InMemoryCrashRecord());
-        Deputy deputy = leaving.park(image);
+        Deputy deputy = leaving.park(image, _ -> {});
         Mirrors mirrors = deputy.mirrors();
         Mirrors.Mirror first = mirrors.any();
         int second = (int) mirrors.spawnMirror(first, deputy.minDescriptor());
@@ -150,7 +150,7 @@ class DeputyParkingTest {
         int pid = sleeper.pid();
         HomeProcess leaving = HomeProcess.freeze(pid);
         ProcessImage image = leaving.capture(new HomeProcessTest.InMemoryCrashRecord());
-        Deputy deputy = leaving.park(image);
+        Deputy deputy = leaving.park(image, _ -> {});
         Mirrors mirrors = deputy.mirrors();
         long programDescriptor = mirrors.call(mirrors.any(), Nr.FCNTL, 0, 0, deputy.minDescriptor());
         assertTrue(programDescriptor > deputy.minDescriptor());
@@ -186,7 +186,7 @@ class DeputyParkingTest {
         HomeProcessTest.InMemoryCrashRecord record = new HomeProcessTest.InMemoryCrashRecord();
         HomeProcess leaving = HomeProcess.freeze(pid);
         ProcessImage image = leaving.capture(record);
-        assertThrows(KernelException.class, () -> leaving.park(image));
+        assertThrows(KernelException.class, () -> leaving.park(image, _ -> {}));
         leaving.thaw(image, record);
         shell.outputWriter().write("two\n");
         shell.outputWriter().close();
@@ -200,7 +200,7 @@ class DeputyParkingTest {
         int pid = Integer.parseInt(shell.inputReader().readLine());
         HomeProcess leaving = HomeProcess.freeze(pid);
         ProcessImage image = leaving.capture(new HomeProcessTest.InMemoryCrashRecord());
-        Deputy deputy = leaving.park(image);
+        Deputy deputy = leaving.park(image, _ -> {});
         sendAndAwaitLogged(deputy, SIGHUP);
         sendAndAwaitLogged(deputy, SIGUSR1);
         deputy.close(); // as if the runtime died: both signals stay unread in the socket
@@ -228,7 +228,7 @@ class DeputyParkingTest {
         Process shell = new ProcessBuilder("sh", "-c", "sleep 60 & echo $!; wait $!").start();
         int pid = Integer.parseInt(shell.inputReader().readLine());
         HomeProcess leaving = HomeProcess.freeze(pid);
-        Deputy deputy = leaving.park(leaving.capture(new HomeProcessTest.InMemoryCrashRecord()));
+        Deputy deputy = leaving.park(leaving.capture(new HomeProcessTest.InMemoryCrashRecord()), _ -> {});
         for (int i = 0; i < 2 * ParasiteLayout.SIGNAL_LOG_RECORDS; i++) {
             Signals.send(pid, SIGRTMIN);
         }

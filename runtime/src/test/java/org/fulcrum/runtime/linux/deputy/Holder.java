@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
+import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.pages.PageScan;
@@ -76,10 +77,10 @@ public final class Holder implements HomeProcess.CrashRecord {
         HomeProcess leaving = HomeProcess.freeze(pid);
         ProcessImage image = leaving.capture(crashRecord);
         PageRuns runs = sendPages(leaving, image, port);
-        Deputy deputy = leaving.park(image);
+        Deputy deputy = leaving.park(image, _ -> {});
         LockSupport.parkNanos(AWAY_NANOS);
         HomeProcess returning = HomeProcess.unpark(deputy, image);
-        returning.layOut(image, runs);
+        returning.layOut(image, runs, Adoption.NONE);
         try (StreamSocket socket = StreamSocket.connect(InetAddress.getLoopbackAddress(), port, TIMEOUT_MILLIS)) {
             returning.receive(socket, () -> PageRound.read(socket), bytes -> {});
         }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.platform.CapturedProcess;
@@ -22,7 +23,8 @@ final class FakeMove {
     /** The exceptions to throw, by the name of a call or a fault point. */
     final Map<String, Throwable> failures = new HashMap<>();
 
-    final MoveProgress progress = new MoveProgress(1, new ProcessKey("n1", 7), "n1", "n2", "", () -> {});
+    final MoveProgress progress =
+            new MoveProgress(1, new ProcessKey("n1", 7), "n1", "n2", "", MoveTiming.AT_ONCE.orPause(300), () -> {});
     boolean canUndo = true;
     private final MoveKind kind;
 
@@ -109,7 +111,7 @@ final class FakeMove {
         @Override
         public Preparation prepare() throws MoveFailed {
             attempt("prepare");
-            return new Preparation(new PagesAddress("n2", 1, ""), TargetFiles.ALL);
+            return new Preparation(new PagesAddress("n2", 1, "", ""), TargetFiles.ALL);
         }
 
         @Override

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -49,6 +50,11 @@ public final class ScriptedJobMoves implements JobMoves {
         stubs.put(job.firstPid(), job.id());
         onLeft.accept(job, node);
         return new MoveResult.Moved(new MoveCost("here", node, 1, 1, 1));
+    }
+
+    @Override
+    public <T> Optional<T> beforeFreeze(Job job, Supplier<T> action) {
+        return Optional.empty();
     }
 
     @Override

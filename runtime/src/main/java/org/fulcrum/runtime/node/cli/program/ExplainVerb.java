@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description =
-                "Checks whether a process can move. Shows the reasons, the memory to transfer and the expected pause.",
+                "Checks whether a process can move. Shows the reasons, the memory to transfer, and the expected pause and duration.",
         footer = {
             "",
             "The process does not change. Exit status: 0 the process can move; 1 it cannot.",
@@ -73,10 +73,11 @@ public final class ExplainVerb extends Verb {
     private void printVerdict(JsonObject verdict, boolean possible) {
         out().println(
                         possible
-                                ? "can move: %s, pause about %s"
+                                ? "can move: %s, pause about %s, about %s in all"
                                         .formatted(
                                                 Amount.bytes(Tables.longValue(verdict, "estimatedBytes")),
-                                                Amount.millis(Tables.doubleValue(verdict, "estimatedPauseMillis")))
+                                                Amount.millis(Tables.doubleValue(verdict, "estimatedPauseMillis")),
+                                                Amount.millis(Tables.doubleValue(verdict, "estimatedTotalMillis")))
                                 : "cannot move");
         for (JsonElement element : verdict.getAsJsonArray("reasons")) {
             JsonObject reason = element.getAsJsonObject();

@@ -1,13 +1,22 @@
 package org.fulcrum.runtime.node.cli.program;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGINT;
+
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Terminal;
 import org.fulcrum.runtime.node.cli.text.Verb;
+import org.fulcrum.runtime.node.service.CaughtSignal;
 import org.fulcrum.runtime.node.socket.LocalClient;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,6 +27,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Without --job, the files, pipes, terminal and pid of the process stay at its home node.",
+            "The memory is copied while the process runs. Ctrl-C or `fulcrum cancel` cancels the move.",
             "",
             "Exit status: 0 the process runs at the target; 1 refused or rolled back. After status 1, the process",
             "continues on its old node, and the reason is on standard error.",
@@ -27,11 +37,16 @@ import picocli.CommandLine.Parameters;
             "  fulcrum migrate n3:4711 home",
             "  fulcrum migrate --job 4711 n2   n2 becomes the home of the whole job",
             "  fulcrum migrate 4711 best --json",
+            "  fulcrum migrate 4711 n2 --pause 50ms",
             "  fulcrum migrate 4711 n2 --allow-cpu-mismatch   even if n2 lacks instructions that the program may use",
             "  fulcrum migrate 4711 n2 --no-wait   only order the move; `fulcrum top` shows its progress"
         })
 public final class MigrateVerb extends Verb {
-    private static final long SHOW_AFTER_MILLIS = 2_000;
+    private static final long SHOW_AFTER_MILLIS = 1_000;
+    private static final Pattern TIME = Pattern.compile("([1-9][0-9]{0,6}) ?(ms|s|m)");
+
+    /** A cancellation may overtake its order, and is then repeated after this time. */
+    private static final long CANCEL_RETRY_NANOS = 200_000_000;
 
     private final long startedAt = System.nanoTime();
 
@@ -65,7 +80,20 @@ public final class MigrateVerb extends Verb {
     @Option(names = "--nohup", description = "With --job: free the job from terminals and pipes of its old home.")
     private boolean nohup;
 
+    @Option(
+            names = "--pause",
+            paramLabel = "TIME",
+            description =
+                    "Wanted pause, such as 200ms or 2s (default: pauseMillis of the policy). A program that writes too fast for it is slowed down.")
+    private @Nullable String pause;
+
+    private final boolean catchesInterrupt;
     private boolean progressShown;
+
+    /** Creates the verb. With {@code catchesInterrupt}, Ctrl-C cancels the move. */
+    public MigrateVerb(boolean catchesInterrupt) {
+        this.catchesInterrupt = catchesInterrupt;
+    }
 
     @Override
     protected int run(LocalClient node) throws IOException {
@@ -78,11 +106,56 @@ public final class MigrateVerb extends Verb {
         request.addProperty("to", to);
         request.addProperty("wait", wait);
         request.addProperty("allowCpuMismatch", allowCpuMismatch);
+        if (pause != null) {
+            Matcher time = TIME.matcher(pause);
+            if (!time.matches()) {
+                return fail(ExitStatus.USAGE, "--pause takes a time such as 200ms or 2s");
+            }
+            long unit = switch (time.group(2)) {
+                case "ms" -> 1;
+                case "s" -> 1_000;
+                default -> 60_000;
+            };
+            request.addProperty("pauseMillis", Math.min(Integer.MAX_VALUE, Long.parseLong(time.group(1)) * unit));
+        }
+        if (wait && catchesInterrupt) {
+            Thread.ofPlatform().daemon().name("Ctrl-C").start(this::cancelOnInterrupt);
+        }
         JsonObject answer = node.ask(request, this::printProgress);
         if (progressShown) {
             err().println();
         }
         return answer.has("accepted") ? printResult(answer) : printRefusal(answer);
+    }
+
+    /**
+     * The first Ctrl-C cancels the move, whose result is then printed as usual. The second one ends only this command.
+     */
+    private void cancelOnInterrupt() {
+        try {
+            CaughtSignal.listen(CaughtSignal.INTERRUPT).await();
+            CountDownLatch again = CaughtSignal.listen(CaughtSignal.INTERRUPT);
+            Thread.ofPlatform().daemon().name("cancel").start(this::cancel);
+            again.await();
+            Runtime.getRuntime().halt(128 + SIGINT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void cancel() {
+        try {
+            JsonObject answer = askAgain(CancelVerb.cancellation(process));
+            while (new JsonPrimitive("not-moving").equals(answer.get("code"))) {
+                LockSupport.parkNanos(CANCEL_RETRY_NANOS);
+                answer = askAgain(CancelVerb.cancellation(process));
+            }
+            if (!isOk(answer)) {
+                fail(ExitStatus.REFUSED, "cannot cancel the move: " + Tables.text(answer, "message"));
+            }
+        } catch (IOException e) {
+            fail(ExitStatus.NO_NODE, "cannot cancel the move: " + e.getMessage());
+        }
     }
 
     private int printResult(JsonObject answer) {
@@ -109,8 +182,8 @@ public final class MigrateVerb extends Verb {
     }
 
     /**
-     * Shows the progress of the move in one line and overwrites this line each time. Prints nothing during the first 2
-     * s, and nothing when standard error is not a terminal.
+     * Shows the progress of the move in one line and overwrites this line each time. Prints nothing during the first
+     * second, and nothing when standard error is not a terminal.
      */
     private void printProgress(JsonObject line) {
         JsonObject activity = line.getAsJsonObject("progress");
@@ -119,15 +192,18 @@ public final class MigrateVerb extends Verb {
             return;
         }
         progressShown = true;
-        err().print("\r\033[K%s %s → %s  %s  %s of %s  %s"
+        err().print("\r\033[K%s %s → %s  %s  %s of %s  %s%s"
                 .formatted(
                         process,
                         Tables.text(activity, "from"),
                         Tables.text(activity, "to"),
-                        Tables.text(activity, "phase"),
+                        Tables.step(activity),
                         Amount.bytes(Tables.longValue(activity, "bytesDone")),
                         Amount.bytes(Tables.longValue(activity, "bytesTotal")),
-                        Amount.age(Tables.longValue(activity, "ageMillis"))));
+                        Amount.age(Tables.longValue(activity, "ageMillis")),
+                        Tables.remaining(activity)
+                                .map(time -> ", about " + time + " left")
+                                .orElse("")));
         err().flush();
     }
 }

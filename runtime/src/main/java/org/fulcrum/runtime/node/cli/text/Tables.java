@@ -238,7 +238,7 @@ public final class Tables {
     }
 
     public static List<String> moves(JsonArray activities) {
-        Table table = new Table("PROCESS", "FROM", "TO", "PHASE", ">DONE", ">OF", ">AGE", "RESULT");
+        Table table = new Table("PROCESS", "FROM", "TO", "PHASE", ">DONE", ">OF", ">AGE", ">LEFT", "RESULT");
         for (JsonElement element : activities) {
             JsonObject a = element.getAsJsonObject();
             JsonElement result = a.get("result");
@@ -246,13 +246,30 @@ public final class Tables {
                     text(a, "process"),
                     text(a, "from"),
                     text(a, "to"),
-                    text(a, "phase"),
+                    step(a),
                     Amount.bytes(longValue(a, "bytesDone")),
                     Amount.bytes(longValue(a, "bytesTotal")),
                     Amount.age(longValue(a, "ageMillis")),
+                    remaining(a).orElse(""),
                     result.isJsonNull() ? "" : text(result.getAsJsonObject(), "text"));
         }
         return table.lines();
+    }
+
+    /** Returns the phase of a move, or its round while the program runs. */
+    public static String step(JsonObject activity) {
+        if (remaining(activity).isEmpty()) {
+            return text(activity, "phase");
+        }
+        long runPercent = longValue(activity, "runPercent");
+        return "ROUND " + longValue(activity, "round") + (runPercent < 100 ? " (slowed to " + runPercent + " %)" : "");
+    }
+
+    /** Returns the expected time until the end of a move that copies memory in rounds. */
+    public static Optional<String> remaining(JsonObject activity) {
+        return text(activity, "phase").equals("STREAM") && activity.has("round") && longValue(activity, "round") > 0
+                ? Optional.of(Amount.age(longValue(activity, "remainingMillis")))
+                : Optional.empty();
     }
 
     private static String lastMove(JsonElement move) {

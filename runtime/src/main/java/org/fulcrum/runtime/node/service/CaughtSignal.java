@@ -6,15 +6,21 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.concurrent.CountDownLatch;
 
-/** SIGUSR1, which stops a runtime and announces that the next one starts right away. */
-public final class RestartSignal {
-    private RestartSignal() {}
+/** Signals that this process handles itself. */
+public final class CaughtSignal {
+    /** Stops a runtime, and announces that the next one starts right away. */
+    public static final String RESTART = "USR1";
+
+    /** The signal of Ctrl-C. */
+    public static final String INTERRUPT = "INT";
+
+    private CaughtSignal() {}
 
     /**
      * Returns a latch that opens when the signal arrives. JEP 260 keeps {@code sun.misc.Signal} for this purpose.
      * Reflection avoids a warning of javac that cannot be suppressed.
      */
-    public static CountDownLatch listen() {
+    public static CountDownLatch listen(String name) {
         CountDownLatch received = new CountDownLatch(1);
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
@@ -23,12 +29,13 @@ public final class RestartSignal {
             signal.getMethod("handle", signal, handler)
                     .invoke(
                             null,
-                            signal.getConstructor(String.class).newInstance("USR1"),
+                            signal.getConstructor(String.class).newInstance(name),
                             MethodHandleProxies.asInterfaceInstance(
                                     handler, MethodHandles.dropArguments(open, 0, signal)));
             return received;
         } catch (ReflectiveOperationException missing) {
-            throw new IllegalStateException("cannot handle SIGUSR1; Java needs the module jdk.unsupported", missing);
+            throw new IllegalStateException(
+                    "cannot handle SIG" + name + "; Java needs the module jdk.unsupported", missing);
         }
     }
 }

@@ -1,0 +1,280 @@
+package org.fulcrum.bench;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.lab.Checkout;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabNode;
+import org.fulcrum.lab.MpiJob;
+import org.fulcrum.lab.MpiPrograms;
+import org.fulcrum.lab.Programs;
+
+/** Measures moves whose memory is copied while the program runs. The program itself measures its pause. */
+final class LiveBench {
+    private static final String HOME = NodeBenches.HOME;
+    private static final String TARGET = NodeBenches.TARGET;
+    private static final int MEBIBYTES = 1024;
+    private static final int LARGE_MEBIBYTES = 8 * MEBIBYTES;
+    private static final int MEGABYTES_PER_SECOND = 100;
+    private static final String STREAM = "one TCP stream";
+    private static final String OLD_RELEASE = "0.1";
+
+    private final NodeBenches nodes;
+    private final Lab lab;
+    private final int samples;
+    private final List<Measurement> rows = new ArrayList<>();
+    private final List<Double> estimateRatios = new ArrayList<>();
+    private int port = 6600;
+
+    /** The figures of one move, in milliseconds. */
+    private record Trip(double pause, double total, double speedRatio) {}
+
+    private LiveBench(NodeBenches nodes) {
+        this.nodes = nodes;
+        lab = nodes.lab();
+        samples = nodes.effort().bigMoves();
+    }
+
+    static List<Measurement> measure(NodeBenches nodes) throws IOException, InterruptedException {
+        nodes.awaitWarmUp();
+        Programs.compile(LabNode.of(nodes.lab(), HOME), "writer");
+        LiveBench bench = new LiveBench(nodes);
+        bench.comparedWithStream();
+        bench.largeMemory("", "");
+        bench.largeMemory(", huge pages", " huge");
+        bench.speed();
+        bench.estimates();
+        bench.comparedWithOldRelease();
+        return bench.rows;
+    }
+
+    private static Probe writer(Lab lab, String arguments) throws IOException {
+        Probe writer = Probe.ofCommand(lab, HOME, "fulcrum-run -- " + Programs.path("writer") + " " + arguments);
+        writer.line();
+        return writer;
+    }
+
+    /** Returns the longest pause and the speed of a writer since the previous call. */
+    private static double[] figures(Probe writer) throws IOException {
+        writer.startBatch();
+        return Stream.of(writer.line().split(" ", -1))
+                .mapToDouble(Double::parseDouble)
+                .toArray();
+    }
+
+    /** Moves a writer. {@code program} names it on the command line. */
+    private Trip move(Probe writer, String target, String... program) throws IOException {
+        double estimate = lab.json(HOME, words("explain", program, target))
+                .getAsJsonObject()
+                .get("estimatedPauseMillis")
+                .getAsDouble();
+        double usualSpeed = figures(writer)[1];
+        double total = cost(lab.json(HOME, words("migrate", program, target)).getAsJsonObject(), "totalMillis");
+        double[] figures = figures(writer);
+        estimateRatios.add(estimate / figures[0]);
+        return new Trip(figures[0], total, figures[1] / usualSpeed);
+    }
+
+    private static String[] words(String verb, String[] program, String target) {
+        return Stream.of(Stream.of(verb), Stream.of(program), Stream.of(target))
+                .flatMap(part -> part)
+                .toArray(String[]::new);
+    }
+
+    private static double cost(JsonObject answer, String key) {
+        return answer.getAsJsonObject("result").getAsJsonObject("cost").get(key).getAsDouble();
+    }
+
+    private Trip move(Probe writer, int number) throws IOException {
+        return move(writer, number % 2 == 0 ? TARGET : HOME, Integer.toString(writer.pid()));
+    }
+
+    private double streamMillis() throws IOException {
+        long bytes = (long) MEBIBYTES << 20;
+        return bytes * 1e3 / nodes.streamBytesPerSecond(port++, bytes);
+    }
+
+    private void comparedWithStream() throws IOException {
+        double[] stream = new double[samples];
+        List<Trip> changing = new ArrayList<>();
+        List<Trip> resting = new ArrayList<>();
+        List<Trip> jobs = new ArrayList<>();
+        for (int i = 0; i < samples; i++) {
+            stream[i] = streamMillis();
+            try (Probe writer = writer(lab, MEBIBYTES + " " + MEGABYTES_PER_SECOND)) {
+                changing.addAll(List.of(move(writer, 0), move(writer, 1)));
+            }
+            try (Probe writer = writer(lab, MEBIBYTES + " 0")) {
+                resting.addAll(List.of(move(writer, 0), move(writer, 1)));
+            }
+            jobs.add(moveJob(""));
+        }
+        double[] twice =
+                IntStream.range(0, 2 * samples).mapToDouble(i -> stream[i / 2]).toArray();
+        add("pause, 1 GiB that changes at 100 MB/s", changing, Trip::pause, STREAM, twice, Goal.atMost(0.06));
+        add("pause, 1 GiB at rest", resting, Trip::pause, STREAM, twice, Goal.atMost(0.025));
+        add("pause, job of 4 processes with 1 GiB, changing", jobs, Trip::pause, STREAM, stream, Goal.atMost(0.1));
+        add("the same in shared memory", List.of(moveJob(" shared")), Trip::pause, STREAM, stream, Goal.none());
+        add("total time, 1 GiB changing", changing, Trip::total, STREAM, twice, Goal.atMost(1.5));
+    }
+
+    private Trip moveJob(String option) throws IOException {
+        try (Probe writer = writer(lab, MEBIBYTES + " " + MEGABYTES_PER_SECOND + " processes=4" + option)) {
+            Trip trip = move(writer, TARGET, "--job", Integer.toString(writer.pid()));
+            lab.fulcrum(HOME, "kill", "-9", Integer.toString(writer.pid())).requireSuccess();
+            return trip;
+        }
+    }
+
+    private void add(
+            String name,
+            List<Trip> trips,
+            ToDoubleFunction<Trip> figure,
+            String baselineName,
+            double[] baseline,
+            Goal goal) {
+        rows.add(Measurement.withBaseline(
+                name, "ms", trips.stream().mapToDouble(figure).toArray(), baselineName, baseline, goal));
+    }
+
+    private List<Trip> trips(String arguments, int count) throws IOException {
+        List<Trip> trips = new ArrayList<>();
+        try (Probe writer = writer(lab, arguments)) {
+            for (int i = 0; i < count; i++) {
+                trips.add(move(writer, i));
+            }
+        }
+        return trips;
+    }
+
+    private void largeMemory(String name, String option) throws IOException {
+        int count = Math.min(samples, 3);
+        double[] small = trips(MEBIBYTES + " 0" + option, count).stream()
+                .mapToDouble(Trip::pause)
+                .toArray();
+        add(
+                "pause, 8 GiB at rest" + name,
+                trips(LARGE_MEBIBYTES + " 0" + option, count),
+                Trip::pause,
+                "1 GiB",
+                small,
+                Goal.atMost(2));
+    }
+
+    /** Gives the program the first processor, and both runtimes the others. */
+    private void speed() throws IOException, InterruptedException {
+        int last = Runtime.getRuntime().availableProcessors() - 1;
+        double[] ratios = new double[samples];
+        setProcessorsOfRuntimes(Math.min(1, last) + "-" + last);
+        try {
+            for (int i = 0; i < samples; i++) {
+                try (Probe writer = writer(lab, MEBIBYTES + " " + MEGABYTES_PER_SECOND + " computes")) {
+                    lab.exec(HOME, "taskset", "-pc", "0", Integer.toString(writer.pid()))
+                            .requireSuccess();
+                    figures(writer);
+                    Thread.sleep(1000);
+                    ratios[i] = move(writer, 0).speedRatio();
+                }
+            }
+        } finally {
+            setProcessorsOfRuntimes("0-" + last);
+        }
+        rows.add(Measurement.withoutBaseline(
+                "speed during the move, with a free processor",
+                "of its normal speed",
+                new Samples(ratios),
+                Goal.atLeast(0.8)));
+    }
+
+    private void setProcessorsOfRuntimes(String processors) {
+        for (String node : List.of(HOME, TARGET)) {
+            // A thread that has just ended makes the command fail, after it has changed the others.
+            lab.exec(
+                    node,
+                    "sh",
+                    "-c",
+                    "for t in /proc/$(pgrep -f 'jar node')/task/*; do taskset -pc $0 ${t##*/}; done",
+                    processors);
+        }
+    }
+
+    private void estimates() {
+        long close = estimateRatios.stream()
+                .filter(ratio -> ratio >= 0.5 && ratio <= 2)
+                .count();
+        rows.add(Measurement.withoutBaseline(
+                "estimated pause within a factor of 2",
+                "of " + estimateRatios.size() + " moves",
+                new Samples(close / (double) estimateRatios.size()),
+                Goal.atLeast(0.9)));
+    }
+
+    private void comparedWithOldRelease() throws IOException, InterruptedException {
+        Path checkout = OtherBuild.find(OLD_RELEASE)
+                .orElseThrow(() -> new IOException("this clone lacks the commit of release " + OLD_RELEASE))
+                .build("runtime");
+        try (Lab old = Checkout.withProduct(checkout, () -> Lab.up("bench-old", 2))) {
+            for (String node : List.of(HOME, TARGET)) {
+                new RuntimeUsage(old, node).awaitWarmUp();
+            }
+            Programs.compile(LabNode.of(old, HOME), "writer");
+            compare("pause of a small program", old, each -> pauses(each, "0 0"), 0.25);
+            compare("pause with 256 threads", old, each -> pauses(each, "0 0 threads=256"), 0.2);
+            compare("pause of a rank of a busy MPI job", old, this::pausesOfRank, 0.3);
+        }
+    }
+
+    private interface Pauses {
+        double[] in(Lab lab) throws IOException, InterruptedException;
+    }
+
+    private void compare(String name, Lab old, Pauses pauses, double goal) throws IOException, InterruptedException {
+        rows.add(Measurement.withBaseline(
+                name, "ms", pauses.in(lab), "release " + OLD_RELEASE, pauses.in(old), Goal.atMost(goal)));
+    }
+
+    private double[] pauses(Lab each, String arguments) throws IOException {
+        double[] pauses = new double[2 * samples];
+        try (Probe writer = writer(each, arguments)) {
+            for (int i = 0; i < pauses.length; i++) {
+                figures(writer);
+                writer.move(i % 2 == 0 ? TARGET : HOME);
+                pauses[i] = figures(writer)[0];
+            }
+        }
+        return pauses;
+    }
+
+    /** Uses the pause that the runtime reports, because a rank also waits for its peers. */
+    private double[] pausesOfRank(Lab each) throws IOException, InterruptedException {
+        MpiPrograms.compile(each.stateDirectory().resolve("mpi"));
+        String program = each.stateDirectory().resolve("mpi/exchange").toString();
+        MpiJob job = new MpiJob(
+                each,
+                List.of(HOME, TARGET),
+                Duration.ofMinutes(3),
+                program,
+                List.of("--host", HOME + ":2", "-n", "2", program, "--messages", "1000000000", "--seconds", "120"));
+        while (job.ranks().size() < 2 && !job.hasEnded()) {
+            Thread.sleep(100);
+        }
+        Thread.sleep(2000); // the start of MPI makes calls that need the home node
+        JsonObject rank = job.ranks().getFirst();
+        double[] pauses = new double[2 * samples];
+        for (int i = 0; i < pauses.length; i++) {
+            pauses[i] = cost(job.move(rank, i % 2 == 0 ? TARGET : HOME), "frozenMillis");
+            Thread.sleep(200);
+        }
+        job.requestEnd();
+        job.end().requireSuccess();
+        return pauses;
+    }
+}

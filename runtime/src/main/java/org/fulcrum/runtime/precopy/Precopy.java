@@ -1,0 +1,191 @@
+package org.fulcrum.runtime.precopy;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.api.MoveTiming;
+import org.fulcrum.runtime.core.precopy.RoundPlanner;
+import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.pages.PageSelection;
+import org.fulcrum.runtime.linux.proc.PinnedPages;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.IdleProcessors;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
+import org.fulcrum.runtime.platform.KernelFeature;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rounds of one move, at its source. The tracking of writes lasts until {@link #close}, because the pause needs a
+ * last scan. Used by one thread at a time.
+ */
+public final class Precopy implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Precopy.class);
+
+    /** A process of a job with less memory is not worth its stop. */
+    private static final long MIN_PROCESS_BYTES = 2 << 20;
+
+    private final List<TrackedMemory> tracked = new ArrayList<>();
+    private final IntSupplier idleProcessors;
+    private PrecopyStatus status = PrecopyStatus.NONE;
+
+    /** Opens connections to the target's {@link PrecopyReceiver}. */
+    public interface Connector {
+        FrameStream connect() throws IOException;
+    }
+
+    /** Follows the rounds. */
+    public interface Observer {
+        /**
+         * Receives the progress, up to 50 times per second.
+         *
+         * @return false if the program must be frozen now
+         * @throws IOException if the move must fail
+         */
+        boolean continues(PrecopyStatus status) throws IOException;
+    }
+
+    /** Creates a copy without rounds. */
+    public Precopy() {
+        this(IdleProcessors::now);
+    }
+
+    Precopy(IntSupplier idleProcessors) {
+        this.idleProcessors = idleProcessors;
+    }
+
+    /** Returns those processes whose memory is worth rounds; none if all of them fit into the pause. */
+    public static List<Integer> candidates(Collection<Integer> pids, MoveTiming timing) {
+        Map<Integer, Long> sizes = new TreeMap<>();
+        pids.forEach(pid -> sizes.put(pid, ProcFs.privateBytes(pid)));
+        sizes.values().removeIf(bytes -> bytes < MIN_PROCESS_BYTES);
+        long bytes = sizes.values().stream().mapToLong(Long::longValue).sum();
+        boolean hasRounds = KernelFeatures.has(KernelFeature.WRITE_TRACKING)
+                && plannerOf(timing)
+                        .beginRound(bytes, PrecopyStatus.NONE.bytesPerSecond(), timing.withinMillis() / 1e3);
+        return hasRounds ? List.copyOf(sizes.keySet()) : List.of();
+    }
+
+    private static RoundPlanner plannerOf(MoveTiming timing) {
+        return new RoundPlanner(timing.pauseMillis() / 1e3);
+    }
+
+    /**
+     * Copies memory until the rest fits into the pause. After a failure, no page counts as copied.
+     *
+     * @param processes the processes by the numbers that they have at the target, parents first
+     * @return the last status
+     */
+    public PrecopyStatus run(
+            Map<Integer, RunningProcess> processes, Connector connector, MoveTiming timing, Observer observer)
+            throws IOException {
+        long startNanos = System.nanoTime();
+        DoubleSupplier secondsLeft = () -> timing.withinMillis() / 1e3 - (System.nanoTime() - startNanos) / 1e9;
+        Throttle throttle = new Throttle(timing.pauseMillis());
+        try (PrecopySender sender = new PrecopySender(connector, idleProcessors)) {
+            for (Map.Entry<Integer, RunningProcess> process : processes.entrySet()) {
+                TrackedMemory.start(process.getKey(), process.getValue()).ifPresent(tracked::add);
+            }
+            RoundPlanner planner = plannerOf(timing);
+            while (observer.continues(status)
+                    && planner.beginRound(scan(), status.bytesPerSecond(), secondsLeft.getAsDouble())) {
+                throttle.limit(writers(), planner.runShare());
+                sendRound(sender, planner, throttle, observer);
+            }
+            return status;
+        } catch (IOException | RuntimeException | Error e) {
+            tracked.forEach(TrackedMemory::giveUp);
+            throw e;
+        } finally {
+            throttle.close(); // its failure comes first, because a process may still be stopped
+        }
+    }
+
+    /** Returns the bytes that the target lacks. */
+    private long scan() throws IOException {
+        long startNanos = System.nanoTime();
+        long bytes = 0;
+        for (TrackedMemory memory : tracked) {
+            memory.scan();
+            bytes += memory.unsent().bytes();
+        }
+        status = new PrecopyStatus(
+                status.round(),
+                status.sentBytes(),
+                bytes,
+                status.sendMillis(),
+                millisSince(startNanos),
+                status.runPercent());
+        return bytes;
+    }
+
+    private List<RunningProcess> writers() {
+        return tracked.stream()
+                .filter(memory -> memory.unsent().bytes() >= MIN_PROCESS_BYTES)
+                .map(TrackedMemory::process)
+                .toList();
+    }
+
+    private void sendRound(PrecopySender sender, RoundPlanner planner, Throttle throttle, Observer observer)
+            throws IOException {
+        for (TrackedMemory memory : tracked) {
+            if (!sender.announce(memory)) {
+                memory.giveUp();
+            }
+        }
+        List<Integer> pids =
+                tracked.stream().map(memory -> memory.process().localPid()).toList();
+        boolean isReliable = pids.size() == 1 || PinnedPages.awaitWriters(pids);
+        RoundPages pages = new RoundPages(tracked);
+        PrecopyStatus before = status;
+        long startNanos = System.nanoTime();
+        Supplier<PrecopyStatus> now = () -> new PrecopyStatus(
+                planner.rounds(),
+                before.sentBytes() + pages.takenBytes(),
+                pages.bytes() - pages.takenBytes() + planner.laterBytes(),
+                before.sendMillis() + millisSince(startNanos),
+                before.scanMillis(),
+                (int) Math.round(100 * planner.runShare()));
+        sender.send(pages, () -> {
+            throttle.check();
+            if (!observer.continues(now.get())) {
+                pages.cutShort();
+            }
+        });
+        if (isReliable) {
+            pages.markSent();
+        }
+        status = now.get();
+        LOG.debug("round of {}: {}", pids, status);
+    }
+
+    private static long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    }
+
+    /**
+     * Returns the search for the pages of a frozen process. Selectors of different processes may run at the same time.
+     */
+    public PageSelection.Selector selectorOf(int id) {
+        return tracked.stream()
+                .filter(memory -> memory.id() == id)
+                .<PageSelection.Selector>map(memory -> memory)
+                .findFirst()
+                .orElse(PageSelection.Selector.ALL);
+    }
+
+    /** Ends the tracking, and removes the write protection. */
+    @Override
+    public void close() {
+        tracked.forEach(TrackedMemory::close);
+        tracked.clear();
+        status = PrecopyStatus.NONE;
+    }
+}
