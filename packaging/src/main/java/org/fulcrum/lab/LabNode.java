@@ -153,9 +153,14 @@ public record LabNode(String name, Path root, Duration timeout) {
                 .findFirst();
     }
 
+    /** Returns the cluster as this node sees it, in the format of {@code fulcrum top --json}. */
+    public JsonObject snapshot() {
+        return ask(request("snapshot")).getAsJsonObject("snapshot");
+    }
+
     /** Returns all managed processes that this node knows, in the format of {@code fulcrum ps --all --json}. */
     public List<JsonObject> processes() {
-        JsonObject snapshot = ask(request("snapshot")).getAsJsonObject("snapshot");
+        JsonObject snapshot = snapshot();
         return StreamSupport.stream(snapshot.getAsJsonArray("processes").spliterator(), false)
                 .map(JsonElement::getAsJsonObject)
                 .toList();

@@ -101,7 +101,7 @@ final class BodyCapture {
         PrecopyStatus last = PrecopyStatus.NONE;
         if (!Precopy.candidates(List.of(body.localPid()), timing).isEmpty()) {
             try {
-                last = precopy.run(Map.of(0, body), target, timing, status -> {
+                last = precopy.run(Map.of(0, body), List.of(), target, timing, status -> {
                     command.answer(Frames.PRECOPY_STATUS, status.encode());
                     return wantsRounds;
                 });

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.cluster.request.RequestServer;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.linux.measure.CgroupNodeProbe;
 import org.fulcrum.runtime.linux.measure.ProcProcessProbe;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.access.AuditLog;
@@ -42,6 +43,7 @@ import org.fulcrum.runtime.node.report.ReportAssembly;
 import org.fulcrum.runtime.node.requests.LocalVerbs;
 import org.fulcrum.runtime.node.service.ServiceState;
 import org.fulcrum.runtime.node.socket.LocalServer;
+import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.scheduling.AvailabilityFile;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
@@ -224,7 +226,9 @@ public final class Node implements AutoCloseable {
             BalanceInputs inputs = new BalanceInputs(
                     config.name(),
                     membership.clusterState()::rows,
-                    membership.policy()::parameters,
+                    () -> KernelFeatures.has(KernelFeature.WRITE_TRACKING)
+                            ? membership.policy().parameters()
+                            : membership.policy().parameters().withoutRounds(),
                     membership.partnerSites(),
                     peerEstimates);
             Steering steering = new Steering(inputs, sender, Node::nowMillis, decisionLog.map(h -> h));

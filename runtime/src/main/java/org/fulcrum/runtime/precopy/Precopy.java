@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -31,6 +32,8 @@ public final class Precopy implements AutoCloseable {
 
     /** A process of a job with less memory is not worth its stop. */
     private static final long MIN_PROCESS_BYTES = 2 << 20;
+
+    private static final long SHARED_REPORT_BYTES = 1 << 20;
 
     private final List<TrackedMemory> tracked = new ArrayList<>();
     private final IntSupplier idleProcessors;
@@ -81,10 +84,15 @@ public final class Precopy implements AutoCloseable {
      * Copies memory until the rest fits into the pause. After a failure, no page counts as copied.
      *
      * @param processes the processes by the numbers that they have at the target, parents first
+     * @param shared the files in memory that they share
      * @return the last status
      */
     public PrecopyStatus run(
-            Map<Integer, RunningProcess> processes, Connector connector, MoveTiming timing, Observer observer)
+            Map<Integer, RunningProcess> processes,
+            List<SharedMemory> shared,
+            Connector connector,
+            MoveTiming timing,
+            Observer observer)
             throws IOException {
         long startNanos = System.nanoTime();
         DoubleSupplier secondsLeft = () -> timing.withinMillis() / 1e3 - (System.nanoTime() - startNanos) / 1e9;
@@ -95,9 +103,12 @@ public final class Precopy implements AutoCloseable {
             }
             RoundPlanner planner = plannerOf(timing);
             while (observer.continues(status)
-                    && planner.beginRound(scan(), status.bytesPerSecond(), secondsLeft.getAsDouble())) {
-                throttle.limit(writers(), planner.runShare());
-                sendRound(sender, planner, throttle, observer);
+                    && planner.beginRound(scan(shared), status.bytesPerSecond(), secondsLeft.getAsDouble())) {
+                throttle.limit(writers(shared), planner.runShare());
+                sendRound(sender, shared, planner, progress -> {
+                    throttle.check();
+                    return observer.continues(progress);
+                });
             }
             return status;
         } catch (IOException | RuntimeException | Error e) {
@@ -109,9 +120,9 @@ public final class Precopy implements AutoCloseable {
     }
 
     /** Returns the bytes that the target lacks. */
-    private long scan() throws IOException {
+    private long scan(List<SharedMemory> shared) throws IOException {
         long startNanos = System.nanoTime();
-        long bytes = 0;
+        long bytes = shared.stream().mapToLong(SharedMemory::scan).sum();
         for (TrackedMemory memory : tracked) {
             memory.scan();
             bytes += memory.unsent().bytes();
@@ -126,14 +137,20 @@ public final class Precopy implements AutoCloseable {
         return bytes;
     }
 
-    private List<RunningProcess> writers() {
+    /** Any process may be the writer of shared memory. */
+    private List<RunningProcess> writers(List<SharedMemory> shared) {
+        long sharedBytes = unsentBytes(shared);
         return tracked.stream()
-                .filter(memory -> memory.unsent().bytes() >= MIN_PROCESS_BYTES)
+                .filter(memory -> sharedBytes + memory.unsent().bytes() >= MIN_PROCESS_BYTES)
                 .map(TrackedMemory::process)
                 .toList();
     }
 
-    private void sendRound(PrecopySender sender, RoundPlanner planner, Throttle throttle, Observer observer)
+    private static long unsentBytes(List<SharedMemory> shared) {
+        return shared.stream().mapToLong(SharedMemory::unsentBytes).sum();
+    }
+
+    private void sendRound(PrecopySender sender, List<SharedMemory> shared, RoundPlanner planner, Observer observer)
             throws IOException {
         for (TrackedMemory memory : tracked) {
             if (!sender.announce(memory)) {
@@ -146,21 +163,25 @@ public final class Precopy implements AutoCloseable {
         RoundPages pages = new RoundPages(tracked);
         PrecopyStatus before = status;
         long startNanos = System.nanoTime();
+        AtomicLong sharedDone = new AtomicLong();
         Supplier<PrecopyStatus> now = () -> new PrecopyStatus(
                 planner.rounds(),
-                before.sentBytes() + pages.takenBytes(),
-                pages.bytes() - pages.takenBytes() + planner.laterBytes(),
+                before.sentBytes() + pages.takenBytes() + sharedDone.get(),
+                before.remainingBytes() - pages.takenBytes() - sharedDone.get() + planner.laterBytes(),
                 before.sendMillis() + millisSince(startNanos),
                 before.scanMillis(),
                 (int) Math.round(100 * planner.runShare()));
         sender.send(pages, () -> {
-            throttle.check();
             if (!observer.continues(now.get())) {
                 pages.cutShort();
             }
         });
         if (isReliable) {
             pages.markSent();
+        }
+        for (SharedMemory memory : shared) {
+            memory.send(
+                    bytes -> sharedDone.getAndAdd(bytes) % SHARED_REPORT_BYTES != 0 || observer.continues(now.get()));
         }
         status = now.get();
         LOG.debug("round of {}: {}", pids, status);

@@ -28,6 +28,9 @@ final class Throughput {
      */
     private static final double MIN_FROZEN_PART = 0.8;
 
+    /** Min memory of a move that is measured although its process ran meanwhile. Its transfer outweighs all steps. */
+    static final long MIN_LIVE_BYTES = 256L << 20;
+
     /** Max number of stored nodes. If there are more, the least recently used node is removed. */
     static final int MAX_NODES = 1024;
 
@@ -51,7 +54,8 @@ final class Throughput {
 
     /** Updates the throughput after a move has ended. */
     void addMeasurement(MoveCost cost) {
-        if (cost.bytes() < MIN_BYTES || cost.frozenMillis() < MIN_FROZEN_PART * cost.totalMillis()) {
+        boolean isFrozen = cost.frozenMillis() >= MIN_FROZEN_PART * cost.totalMillis();
+        if (cost.bytes() < (isFrozen ? MIN_BYTES : MIN_LIVE_BYTES)) {
             return;
         }
         double millis = Math.max(MIN_MILLIS, cost.totalMillis() - Pace.FIXED_MOVE_SECONDS * 1e3);

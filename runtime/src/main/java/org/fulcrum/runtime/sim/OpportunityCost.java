@@ -97,7 +97,7 @@ final class OpportunityCost implements Policy {
     public void decideMoves(Simulation cluster, SimNode node) {
         checkPace(cluster, node.number);
         Parameters parameters = cluster.settings().parameters();
-        NodeView self = cluster.measured(node.number);
+        NodeView self = node.withoutLeaving(cluster.measured(node.number), cluster.now());
         boolean checksGuests = node.hasGuests() && cluster.distinguishesGuests();
         if (node.running.isEmpty()
                 || (node.availability != Availability.DRAINING
@@ -149,10 +149,10 @@ final class OpportunityCost implements Policy {
             return;
         }
         nodeState(node.number).commitments.sent(decision.to(), view, millis(cluster));
+        double seconds = cluster.move(process, to, decision);
         nodeState(node.number)
                 .paceChecks
-                .add(new PaceCheck(process, to, cluster.now() + decision.moveSeconds() + CHECK_DELAY_SECONDS));
-        cluster.move(process, to, decision);
+                .add(new PaceCheck(process, to, cluster.now() + seconds + CHECK_DELAY_SECONDS));
     }
 
     private static Optional<String> refusal(Simulation cluster, int node, ProcessView process, double promised) {

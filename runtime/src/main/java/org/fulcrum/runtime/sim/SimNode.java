@@ -129,6 +129,15 @@ final class SimNode {
         return view;
     }
 
+    /** Returns a state of this node without the processes that still run here while their memory is copied. */
+    NodeView withoutLeaving(NodeView view, double now) {
+        NodeView remaining = view;
+        for (SimProcess p : movesInFlight == 0 ? List.<SimProcess>of() : running) {
+            remaining = p.moving ? remaining.minus(p.view(now)) : remaining;
+        }
+        return remaining;
+    }
+
     private NodeView view(double load, long memory) {
         return new NodeView(
                 spec.name(),
@@ -144,12 +153,14 @@ final class SimNode {
                 availability);
     }
 
-    /** Returns the processes on this node, with the work that they have done so far. */
+    /** Returns the processes that stay on this node, with the work that they have done so far. */
     List<ProcessView> processes(double now) {
         advance(now);
         List<ProcessView> views = new ArrayList<>(running.size());
         for (SimProcess p : running) {
-            views.add(p.view(now));
+            if (!p.moving) {
+                views.add(p.view(now));
+            }
         }
         return views;
     }

@@ -173,30 +173,57 @@ final class Simulation {
         gossip.learn(to, node, nodes.get(node).viewWithArrivals(now), now);
     }
 
-    /** Starts to move a process to another node. The process arrives after the time that the transfer takes. */
-    void move(SimProcess process, int to, Decision decision) {
+    /**
+     * Starts to move a process to another node. The process continues here during most of the copy. The move fails if
+     * the process ends or goes home meanwhile.
+     *
+     * @return the duration of the move, in seconds
+     */
+    double move(SimProcess process, int to, Decision decision) {
         statistics.countMove(decision, now);
-        transfer(process, to);
-    }
-
-    private void transfer(SimProcess process, int to) {
         SimNode from = nodes.get(process.node);
         SimNode target = nodes.get(to);
+        double copySeconds = begin(process, target);
+        double lostSeconds =
+                Pace.lostCopySeconds(copySeconds, settings().parameters().limits());
+        int number = process.moves;
+        Runnable pause = () -> {
+            if (process.moves == number && Double.isNaN(process.endedAt)) {
+                freeze(process, target, lostSeconds);
+            } else {
+                from.movesInFlight--;
+                target.arriving.remove(process);
+            }
+        };
+        if (lostSeconds < copySeconds) {
+            schedule(now + copySeconds - lostSeconds, pause);
+        } else {
+            pause.run();
+        }
+        return Pace.FIXED_MOVE_SECONDS + copySeconds;
+    }
 
-        from.advance(now);
-        from.running.remove(process);
+    /** Registers a move. Returns the time in which the memory travels. */
+    private double begin(SimProcess process, SimNode target) {
+        SimNode from = nodes.get(process.node);
         from.movesInFlight++;
         target.arriving.add(process);
         process.moving = true;
         process.moves++;
+        return process.bytesToMove() / (settings().linkBytesPerSecond() / from.movesInFlight);
+    }
+
+    private void freeze(SimProcess process, SimNode target, double copySeconds) {
+        SimNode from = nodes.get(process.node);
+        from.advance(now);
+        from.running.remove(process);
         nodeChanged(from);
-        double throughput = settings().linkBytesPerSecond() / from.movesInFlight;
         if (process.movesWhole) {
-            process.job = process.job.with(process.job.number(), to);
+            process.job = process.job.with(process.job.number(), target.number);
             process.home = target.spec;
         }
         double extraSeconds = process.movesWhole ? JobAutomation.EXTRA_MOVE_SECONDS : 0;
-        schedule(now + extraSeconds + Pace.FIXED_MOVE_SECONDS + process.bytesToMove() / throughput, () -> {
+        schedule(now + extraSeconds + Pace.FIXED_MOVE_SECONDS + copySeconds, () -> {
             from.movesInFlight--;
             target.arriving.remove(process);
             process.moving = false;
@@ -242,8 +269,8 @@ final class Simulation {
 
     private void grow(SimProcess process) {
         process.bytes = process.job.bytes();
-        if (!process.moving && Double.isNaN(process.endedAt)) {
-            SimNode node = nodes.get(process.node);
+        SimNode node = nodes.get(process.node);
+        if (node.running.contains(process)) {
             node.advance(now);
             nodeChanged(node);
         }
@@ -288,7 +315,8 @@ final class Simulation {
             if (p.workDone >= p.nextFork - FORK_ROUNDING_SECONDS) {
                 p.homecomings++;
                 statistics.countHomecoming(p.id(), now);
-                transfer(p, p.job.node());
+                SimNode home = nodes.get(p.job.node());
+                freeze(p, home, begin(p, home));
             }
         }
         nodeChanged(node);

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.BitSet;
 import java.util.List;
+import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -56,5 +58,23 @@ class PageRunsTest {
         PageRuns runs = builder.build();
         assertEquals(3_000_000, runs.count());
         assertEquals(6_000_000, runs.encoded().length);
+    }
+
+    @Test
+    void setOperationsAgreeWithSetsOfPages() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 500; i++) {
+            long a = random.nextLong();
+            long b = random.nextLong();
+            assertEquals(pagesOf(a & ~b), pagesOf(a).minus(pagesOf(b)));
+            assertEquals(pagesOf(a & b), pagesOf(a).intersect(pagesOf(b)));
+            assertEquals(pagesOf(a | b), pagesOf(a).plus(pagesOf(b)));
+        }
+    }
+
+    private static PageRuns pagesOf(long bits) {
+        PageRuns.Builder pages = new PageRuns.Builder();
+        BitSet.valueOf(new long[] {bits}).stream().forEach(page -> pages.add((page + 1L) << 12, (page + 2L) << 12));
+        return pages.build();
     }
 }

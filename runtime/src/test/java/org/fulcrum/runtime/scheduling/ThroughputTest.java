@@ -16,6 +16,12 @@ class ThroughputTest {
     }
 
     @Test
+    void largeLiveMoveIsMeasured() {
+        throughput.addMeasurement(new MoveCost("n1", "n2", 1_000_000_000, 10_060, 30));
+        assertEquals(1e8, throughput.to("n2"), 1);
+    }
+
+    @Test
     void throughputIsTheAverageOfMeasuredMovesPerNode() {
         assertEquals(Throughput.ASSUMED_BYTES_PER_SECOND, throughput.to("n2"));
         throughput.addMeasurement(move("n2", LARGE_MOVE_BYTES, 10_060));

@@ -15,7 +15,7 @@ import java.util.List;
  * @param paceThere expected pace on the target, in seconds of work per second
  * @param gainSeconds time that the process is expected to save during the rest of its life, in seconds; can be negative
  *     if the process moves for the benefit of others
- * @param moveSeconds expected time for which the process is frozen, in seconds
+ * @param moveSeconds time that the process is expected to lose through the move, in seconds
  * @param bytes memory to transfer, in bytes
  * @param automatic whether the move is carried out automatically; otherwise it is a recommendation
  * @param reasons explanation with numbers, as text for people

@@ -60,7 +60,8 @@ final class DecisionRound {
                 costs.marginalHere(self, process),
                 costs.marginalThere(to.node(), process),
                 Pace.current(self, process, -parameters.margin()),
-                Pace.afterMove(to.node(), process, parameters.margin()));
+                Pace.afterMove(to.node(), process, parameters.margin()),
+                parameters.limits());
     }
 
     void addDecision(MoveCandidate move, Cause cause, List<String> extraReasons) {

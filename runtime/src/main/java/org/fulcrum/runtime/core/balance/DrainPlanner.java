@@ -20,6 +20,8 @@ public final class DrainPlanner {
     private final Map<String, Set<String>> failedTargets;
     private final List<DrainSteps.StayingProcess> staying = new ArrayList<>();
 
+    private double copySeconds;
+
     private DrainPlanner(Situation situation, Parameters parameters, Map<String, Set<String>> failedTargets) {
         this.situation = situation;
         this.failedTargets = failedTargets;
@@ -53,13 +55,11 @@ public final class DrainPlanner {
             planMove(process, --remaining == 0);
         }
         long bytes = round.decisions.stream().mapToLong(Decision::bytes).sum();
-        double frozenSeconds =
-                round.decisions.stream().mapToDouble(Decision::moveSeconds).sum();
+
         // Parallel moves share one network link, so their transfers take as long as one after another. Only the fixed
         // part of each move overlaps.
         double fixedSeconds = round.decisions.size() * Pace.FIXED_MOVE_SECONDS;
-        double seconds = frozenSeconds
-                - fixedSeconds
+        double seconds = copySeconds
                 + fixedSeconds / Math.min(round.parameters.movesInFlight(), Math.max(1, round.decisions.size()));
         return new DrainSteps(situation.self().name(), round.decisions, staying, bytes, seconds);
     }
@@ -81,6 +81,7 @@ public final class DrainPlanner {
                             process.bytes() / 1e6)));
             return;
         }
+        copySeconds += move.get().copySeconds();
         round.addDecision(
                 move.get(),
                 Cause.DRAIN,

@@ -9,9 +9,16 @@ package org.fulcrum.runtime.core.balance;
  * @param costThere marginal cost of the process on the target
  * @param paceHere pace on the current node, whose load is assumed to be lower than reported
  * @param paceThere pace on the target, whose load is assumed to be higher than reported
+ * @param limits the wanted pause
  */
 record MoveCandidate(
-        ProcessView process, KnownNode to, double costHere, double costThere, double paceHere, double paceThere) {
+        ProcessView process,
+        KnownNode to,
+        double costHere,
+        double costThere,
+        double paceHere,
+        double paceThere,
+        MoveLimits limits) {
     /** Min factor by which the pace must improve. Smaller differences are ignored. */
     static final double MIN_IMPROVEMENT = 1.01;
 
@@ -23,10 +30,11 @@ record MoveCandidate(
 
     /**
      * Returns the time that the process saves on the target, in seconds, without the duration of the move. The process
-     * is assumed to have as much work left as it has done so far.
+     * is assumed to have as much work left as it has done so far, and does a part of it here during the copy.
      */
     double gainSeconds() {
-        double expected = Math.max(MIN_REMAINING_SECONDS, process.workedSeconds());
+        double duringCopy = paceHere * (Pace.FIXED_MOVE_SECONDS + copySeconds() - moveSeconds());
+        double expected = Math.max(0, Math.max(MIN_REMAINING_SECONDS, process.workedSeconds()) - duringCopy);
         return expected / paceHere - expected / paceThere;
     }
 
@@ -37,8 +45,15 @@ record MoveCandidate(
         return process.workedSeconds() > payback * moveSeconds();
     }
 
+    /** Returns the time that the process loses through the move. */
     double moveSeconds() {
-        return Pace.moveSeconds(process, to.bytesPerSecond());
+        return Pace.FIXED_MOVE_SECONDS + Pace.lostCopySeconds(copySeconds(), limits);
+    }
+
+    /** Returns the time in which the memory travels. */
+    double copySeconds() {
+        double limit = limits.megabytesPerSecond() == 0 ? Double.POSITIVE_INFINITY : limits.megabytesPerSecond() * 1e6;
+        return Pace.copySeconds(process, Math.min(limit, to.bytesPerSecond()));
     }
 
     double netSeconds() {

@@ -11,6 +11,9 @@ public final class Pace {
     /** Max stalled part of the time. Even a stalled node does some work. */
     private static final double MAX_STALL = 0.99;
 
+    /** Assumed part of its speed that a process loses to page faults and to the sender while its memory is copied. */
+    private static final double COPY_SLOWDOWN = 0.25;
+
     private Pace() {}
 
     /**
@@ -49,8 +52,14 @@ public final class Pace {
         return process.home().equals(node.name()) ? pace : 1 / (1 / pace + process.homeSecondsPerSecond());
     }
 
-    /** Returns how long a process is frozen during a move, in seconds. */
-    public static double moveSeconds(ProcessView process, double bytesPerSecond) {
-        return FIXED_MOVE_SECONDS + process.bytes() / (bytesPerSecond > 1 ? bytesPerSecond : 1);
+    /** Returns the time in which the memory of a process travels. */
+    public static double copySeconds(ProcessView process, double bytesPerSecond) {
+        return process.bytes() / (bytesPerSecond > 1 ? bytesPerSecond : 1);
+    }
+
+    /** Returns the part of a copy's time in which the process does no work: the pause, and the slowdown before it. */
+    public static double lostCopySeconds(double copySeconds, MoveLimits limits) {
+        double wantedPauseSeconds = limits.pauseMillis() / 1e3;
+        return Math.min(copySeconds, wantedPauseSeconds / 2 + COPY_SLOWDOWN * copySeconds);
     }
 }

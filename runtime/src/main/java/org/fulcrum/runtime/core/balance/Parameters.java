@@ -87,6 +87,11 @@ public record Parameters(
                 newLimits);
     }
 
+    /** Returns the parameters for a node that copies all memory in the pause. */
+    public Parameters withoutRounds() {
+        return with(jobMoves, new MoveLimits(MoveLimits.MAX_PAUSE_MILLIS, limits.megabytesPerSecond()));
+    }
+
     private static void checkRange(String name, double value, double min, double max) {
         if (!(value >= min && value <= max)) {
             throw new IllegalArgumentException(name + " is " + value + "; it must lie between " + min + " and " + max);

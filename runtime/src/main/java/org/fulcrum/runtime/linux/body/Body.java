@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
@@ -218,9 +219,11 @@ public final class Body implements AutoCloseable {
             ThreadRebuild threads =
                     new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image));
             completedAtNanos = System.nanoTime();
-            threads.create();
             int courier = courierTid(image);
-            threads.create(courier);
+            threads.registerBarriers();
+            threads.create(Stream.concat(image.tids().stream(), Stream.of(courier))
+                    .filter(tid -> tid != pid)
+                    .toList());
             process.setCourier(courier);
             threads.restoreSignalActions();
             new BreakpointGuard(process).remove(image.signalActions());

@@ -72,6 +72,7 @@ final class HomeRebuild {
         ThreadRebuild threads = new ThreadRebuild(process, image);
         threads.restoreSignalActions();
         threads.restoreKernelState();
+        threads.registerBarriers();
         new ThreadTimers(process).start(image);
         new SettingsCalls(process).apply(process.leader(), image.settings());
         return image;

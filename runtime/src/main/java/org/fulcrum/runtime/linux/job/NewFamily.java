@@ -265,7 +265,7 @@ public final class NewFamily implements AutoCloseable {
     /** Creates a thread of a process. In a container without own pids, only the keeper may choose the thread's id. */
     void createThread(int pid, ThreadRebuild threads, int tid) {
         if (containerOf(pid).map(NewFamily::hasOwnPids).orElse(true)) {
-            threads.create(tid);
+            threads.create(List.of(tid));
             return;
         }
         keeper.write(LAST_PID, Integer.toString(tid - 1));

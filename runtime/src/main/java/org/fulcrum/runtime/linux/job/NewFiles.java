@@ -89,14 +89,18 @@ public final class NewFiles implements AutoCloseable {
     /**
      * Creates everything. The contents of scratch files come first, then those of copies, then those of containers,
      * then those of segments.
+     *
+     * @param staged descriptors of the files that already have their content, by their index in the image
      */
-    public void create(NewFamily family, ScratchWriter.Contents contents) throws IOException {
+    public void create(NewFamily family, ScratchWriter.Contents contents, Map<Integer, Integer> staged)
+            throws IOException {
         ScratchWriter scratch = new ScratchWriter(agent);
         for (ScratchEntry entry : image.scratch()) {
             scratch.create(entry, entry.path(), contents);
         }
         for (JobFile file : image.files()) {
-            files.add(pool.add(find(file, contents)));
+            Integer complete = staged.get(files.size());
+            files.add(pool.add(complete == null ? find(file, contents) : agent.reopen(complete, O_PATH, "a copy")));
         }
         for (Container container : image.containers()) {
             enter(family, container, contents);
@@ -167,13 +171,14 @@ public final class NewFiles implements AutoCloseable {
             }
             case JobFile.Copy _ -> {
                 int fd = FileCalls.noExecFlag(agent, "/tmp") == 0 ? agent.tryOpen("/tmp", O_TMPFILE | O_RDWR) : -1;
-                yield fill(fd < 0 ? createMemory("copy") : fd, contents);
+                yield fill(fd < 0 ? createMemory(agent, "copy") : fd, contents);
             }
-            case JobFile.Memory memory -> fill(createMemory(memory.name()), contents);
+            case JobFile.Memory memory -> fill(createMemory(agent, memory.name()), contents);
         };
     }
 
-    private int createMemory(String name) {
+    /** Returns the descriptor of a new file in memory, which belongs to the agent's user. */
+    public static int createMemory(UserAgent agent, String name) {
         return agent.take(agent.require("creating shared memory", Nr.MEMFD_CREATE, name, MFD_ALLOW_SEALING));
     }
 

@@ -124,6 +124,7 @@ public final class NewMember implements AutoCloseable {
                 hooks.setRawLead(rawLeadNanos);
             }
             ThreadRebuild threads = new ThreadRebuild(process, image);
+            threads.registerBarriers();
             image.tids().stream()
                     .filter(tid -> !process.has(tid))
                     .forEach(tid -> family.createThread(member.pid(), threads, tid));

@@ -218,7 +218,7 @@ public final class ProcFs {
     }
 
     /** Returns several masks as {@link #statusMask} does, but reads the file only once. */
-    static long[] statusMasks(int pid, String... keys) {
+    public static long[] statusMasks(int pid, String... keys) {
         String status = text(pid, "status").orElse("");
         return Arrays.stream(keys)
                 .mapToLong(key -> statusValue(status, key)

@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
@@ -24,6 +26,7 @@ import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
 import org.fulcrum.runtime.linux.trace.Ptrace;
 import org.fulcrum.runtime.linux.trace.StoppedCalls;
+import org.fulcrum.runtime.linux.trace.ThreadBatches;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
@@ -273,8 +276,7 @@ public final class Capture {
      */
     public ProcessImage complete(List<ThreadImage> threads, int slots, ProcessSignals processSignals) {
         byte[] actions = signalActions();
-        List<ThreadImage> completeThreads =
-                threads.stream().map(this::completeThread).toList();
+        List<ThreadImage> completeThreads = completeThreads(threads);
         List<Vma> mappings = process.mappingsWithFlags();
         List<byte[]> pending = stashedSignals(0); // first, because they are older than the signals still in the queue
         if (processSignals == ProcessSignals.TRAVEL) {
@@ -330,15 +332,23 @@ public final class Capture {
         return process.memory().read(process.pid(), table, SIGACTION_TABLE_BYTES);
     }
 
-    private ThreadImage completeThread(ThreadImage t) {
-        Injection.Payload payload = process.injection().new Payload();
-        long at = payload.reserve(THREAD_ANSWER_BYTES);
-        process.batch(
-                t.tid(),
-                List.of(
-                        Step.of("PR_GET_TID_ADDRESS", Nr.PRCTL, PR_GET_TID_ADDRESS, at),
-                        Step.of("sigaltstack", Nr.SIGALTSTACK, 0, at + 8)));
-        ByteBuffer answer = readLongs(at, 4);
+    private List<ThreadImage> completeThreads(List<ThreadImage> threads) {
+        Map<Integer, ByteBuffer> answers = ThreadBatches.run(
+                process,
+                threads.stream()
+                        .map(t -> new ThreadBatches.Task(
+                                t.tid(),
+                                new byte[THREAD_ANSWER_BYTES],
+                                at -> List.of(
+                                        Step.of("PR_GET_TID_ADDRESS", Nr.PRCTL, PR_GET_TID_ADDRESS, at),
+                                        Step.of("sigaltstack", Nr.SIGALTSTACK, 0, at + 8))))
+                        .toList());
+        return threads.stream()
+                .map(t -> completeThread(t, Objects.requireNonNull(answers.get(t.tid()))))
+                .toList();
+    }
+
+    private ThreadImage completeThread(ThreadImage t, ByteBuffer answer) {
         List<byte[]> pending = stashedSignals(t.tid());
         pending.addAll(t.pending());
         return t.withKernelState(answer.getLong(0), answer.getLong(8), answer.getInt(16), answer.getLong(24), pending);

@@ -120,7 +120,7 @@ public final class ResumeState {
      * {@link TracedProcess#enterWaitingLoop} must have been called before.
      */
     public void apply(TracedProcess process) {
-        process.threads().forEach(process::prepareCallRestart);
+        process.prepareCallRestarts();
         for (int tid : process.threads()) {
             State state = states.get(tid);
             if (state == null) {

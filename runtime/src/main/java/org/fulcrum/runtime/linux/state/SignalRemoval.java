@@ -45,13 +45,15 @@ public final class SignalRemoval {
      * SIGPIPE or SIGXFSZ.
      */
     public static void removeRuntimeSignals(TracedProcess process, int tid) {
-        long pending = ProcFs.statusMask(process.hostTid(tid), "SigPnd");
+        long[] masks = ProcFs.statusMasks(process.hostTid(tid), "SigPnd", "ShdPnd");
+        long pending = masks[0];
         for (int signal : new int[] {SIGPIPE, SIGXFSZ}) {
             if ((pending & Signals.bit(signal)) != 0) {
                 removeSignal(process, tid, Signals.bit(signal));
             }
         }
-        while (removeSignal(process, tid, Signals.bit(Signals.CANCEL)) > 0) {
+        boolean isCancelled = ((pending | masks[1]) & Signals.bit(Signals.CANCEL)) != 0;
+        while (isCancelled && removeSignal(process, tid, Signals.bit(Signals.CANCEL)) > 0) {
             // repeat until no cancel signal is pending
         }
     }

@@ -13,12 +13,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
 import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.linux.proc.WaitStatus;
 import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.ThreadBatches;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.TraceeEnded;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -32,6 +34,7 @@ public final class ThreadRebuild {
     public static final int CLONE_ARGS_BYTES = 88;
     private static final int CLONE_ARGS_SET_TID = 64;
     private static final int CLONE_ARGS_SET_TID_SIZE = 72;
+    private static final int THREADS_PER_BATCH = 256;
     private static final int RSEQ_FLAG_UNREGISTER = 1;
     /**
      * Commands of membarrier(2) that register a process for global barriers, private barriers, code and restartable
@@ -48,31 +51,34 @@ public final class ThreadRebuild {
         this.image = image;
     }
 
-    /** Creates the missing threads with the thread ids that they have at home. */
-    public void create() {
-        for (ThreadImage t : image.threads()) {
-            if (!process.has(t.tid())) {
-                create(t.tid());
+    /** Creates threads with the ids that they have at home. The threads stay stopped. */
+    public void create(List<Integer> tids) {
+        for (int from = 0; from < tids.size(); from += THREADS_PER_BATCH) {
+            List<Integer> group = tids.subList(from, Math.min(tids.size(), from + THREADS_PER_BATCH));
+            Injection.Payload payload = process.injection().new Payload();
+            List<Step> steps =
+                    group.stream().map(tid -> cloneStep(tid, payload)).toList();
+            payload.write();
+            process.batch(process.leader(), steps);
+            List<Integer> hostTids = process.injection().newTids();
+            for (int i = 0; i < group.size(); i++) {
+                process.add(group.get(i), awaitFirstStop(process, hostTids.get(i)));
+                process.blockSignals(group.get(i));
             }
         }
     }
 
-    /** Creates one thread, which stays stopped. */
-    public void create(int tid) {
-        Injection.Payload payload = process.injection().new Payload();
+    private static Step cloneStep(int tid, Injection.Payload payload) {
         ByteBuffer args = ByteBuffer.allocate(CLONE_ARGS_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         ByteBuffer setTid =
                 ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putInt(0, tid);
         args.putLong(0, THREAD_FLAGS);
         args.putLong(CLONE_ARGS_SET_TID, payload.add(setTid.array()));
         args.putLong(CLONE_ARGS_SET_TID_SIZE, 1);
-        long at = payload.add(args.array());
-        payload.write();
-        process.add(tid, createThread(process, process.leader(), "creating thread " + tid, at));
-        process.blockSignals(tid);
+        return Step.of("creating thread " + tid, Nr.CLONE3, payload.add(args.array()), CLONE_ARGS_BYTES);
     }
 
-    /** Like {@link #create(int)}, if {@code tid} is the next id of the PID namespace. */
+    /** Like {@link #create}, if {@code tid} is the next id of the PID namespace. */
     public void createWithNextId(int tid) {
         process.add(tid, createThread(process));
         if (PidNamespace.innerId(process.hostTid(tid)) != tid) {
@@ -97,7 +103,10 @@ public final class ThreadRebuild {
 
     private static int createThread(TracedProcess process, int creator, String action, long args) {
         process.callOrThrow(creator, action, Nr.CLONE3, args, CLONE_ARGS_BYTES);
-        int hostTid = process.injection().newTid();
+        return awaitFirstStop(process, process.injection().newTid());
+    }
+
+    private static int awaitFirstStop(TracedProcess process, int hostTid) {
         WaitStatus first = process.ptrace().await(hostTid);
         if (!first.stopped()) {
             throw new TraceeEnded(first);
@@ -143,20 +152,33 @@ public final class ThreadRebuild {
      * Restores the state that the kernel stores for each thread besides registers, such as its alternate signal stack.
      */
     public void restoreKernelState() {
+        Map<Integer, ByteBuffer> unusedData = ThreadBatches.run(
+                process,
+                image.threads().stream()
+                        .map(t -> new ThreadBatches.Task(t.tid(), altStack(t), at -> kernelStateSteps(t, at)))
+                        .toList());
         for (ThreadImage t : image.threads()) {
-            Injection.Payload payload = process.injection().new Payload();
-            List<Step> steps = new ArrayList<>();
-            steps.add(Step.of("set_tid_address", Nr.SET_TID_ADDRESS, t.clearTid()));
-            if (t.robustList() != 0) {
-                steps.add(Step.of("set_robust_list", Nr.SET_ROBUST_LIST, t.robustList(), t.robustLength()));
-            }
-            steps.add(Step.of("sigaltstack", Nr.SIGALTSTACK, payload.add(altStack(t)), 0));
-            restoreSequence(t, steps);
-            payload.write();
-            process.batch(t.tid(), steps);
             MatrixTiles.prepare(process, t);
             Scheduling.apply(process.hostTid(t.tid()), t.scheduling());
         }
+    }
+
+    private List<Step> kernelStateSteps(ThreadImage t, long altStack) {
+        List<Step> steps = new ArrayList<>();
+        steps.add(Step.of("set_tid_address", Nr.SET_TID_ADDRESS, t.clearTid()));
+        if (t.robustList() != 0) {
+            steps.add(Step.of("set_robust_list", Nr.SET_ROBUST_LIST, t.robustList(), t.robustLength()));
+        }
+        steps.add(Step.of("sigaltstack", Nr.SIGALTSTACK, altStack, 0));
+        restoreSequence(t, steps);
+        return steps;
+    }
+
+    /**
+     * Registers the process for membarrier(2). Should come before its second thread is created. With several threads,
+     * each new registration waits for a grace period of RCU, about 10 ms (kernel/sched/membarrier.c).
+     */
+    public void registerBarriers() {
         process.batch(
                 process.leader(),
                 BARRIERS.stream()
@@ -202,7 +224,7 @@ public final class ThreadRebuild {
      * handles calls that were interrupted.
      */
     public void restoreRegisters() {
-        process.threads().forEach(process::prepareCallRestart);
+        process.prepareCallRestarts();
         for (ThreadImage t : image.threads()) {
             int hostTid = process.hostTid(t.tid());
             process.ptrace().setExtendedState(hostTid, t.extendedState());

@@ -127,7 +127,7 @@ public final class UsageHooks {
                 .putLong(to)
                 .array();
         for (PageRun run : PageScan.changedPages(process.pid(), data, Map.of())) {
-            ByteBuffer words = readEnd(run.start(), run.end());
+            ByteBuffer words = ByteBuffer.wrap(readEnd(run.start(), run.end())).order(ByteOrder.LITTLE_ENDIAN);
             for (int i = 0; i < words.limit(); i += Long.BYTES) {
                 if (words.getLong(i) == from) {
                     Parasite.write(process.pid(), run.end() - words.limit() + i, replacement);
@@ -165,9 +165,10 @@ public final class UsageHooks {
 
     private List<CallSite> findCalls(Vma v) {
         List<CallSite> sites = new ArrayList<>();
-        ByteBuffer code = readEnd(v.start(), v.end());
-        for (int i = 0; i + SITE_BYTES <= code.limit(); i++) {
-            if (code.get(i) == Opcodes.MOV_EAX && code.getShort(i + Opcodes.MOV_EAX_BYTES) == Opcodes.SYSCALL) {
+        byte[] bytes = readEnd(v.start(), v.end()); // without the C2 compiler, an array is much faster than a buffer
+        ByteBuffer code = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        for (int i = 0; i + SITE_BYTES <= bytes.length; i++) {
+            if (bytes[i] == Opcodes.MOV_EAX && code.getShort(i + Opcodes.MOV_EAX_BYTES) == Opcodes.SYSCALL) {
                 int nr = code.getInt(i + 1);
                 if (nr == Nr.GETRUSAGE || nr == Nr.TIMES) {
                     sites.add(new CallSite(v.end() - code.limit() + i, nr));
@@ -199,9 +200,8 @@ public final class UsageHooks {
         return registers;
     }
 
-    private ByteBuffer readEnd(long start, long end) {
+    private byte[] readEnd(long start, long end) {
         int length = (int) Math.min(end - start, MAX_SEARCH_BYTES);
-        return ByteBuffer.wrap(process.memory().read(process.pid(), end - length, length))
-                .order(ByteOrder.LITTLE_ENDIAN);
+        return process.memory().read(process.pid(), end - length, length);
     }
 }

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
+import org.fulcrum.runtime.linux.trace.ThreadBatches;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.MemoryPeaks;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -61,9 +62,11 @@ public final class UsageReader {
      */
     public static ProcessUsage of(TracedProcess process) {
         Map<Integer, ResourceUsage> threads = new HashMap<>();
-        for (int tid : process.threads()) {
-            threads.put(tid, thread(process, tid));
-        }
+        ThreadBatches.run(
+                        process,
+                        process.threads().stream().map(UsageReader::question).toList())
+                .forEach((tid, fields) -> threads.put(
+                        tid, ResourceUsage.read(fields.getLong() * SECOND_NANOS + fields.getLong(), fields)));
         return new ProcessUsage(total(process, process.leader()), threads);
     }
 
@@ -80,16 +83,13 @@ public final class UsageReader {
         return ResourceUsage.read(nanos(process.pid(), ProcessorClock.EXACT, new NativeMemory(TIMESPEC_BYTES)), rusage);
     }
 
-    private static ResourceUsage thread(TracedProcess process, int tid) {
-        long at = process.injection().new Payload().reserve(TIMESPEC_BYTES + ResourceUsage.RUSAGE_BYTES);
-        process.batch(
+    private static ThreadBatches.Task question(int tid) {
+        return new ThreadBatches.Task(
                 tid,
-                List.of(
+                new byte[TIMESPEC_BYTES + ResourceUsage.RUSAGE_BYTES],
+                at -> List.of(
                         Step.of("getrusage", Nr.GETRUSAGE, RUSAGE_THREAD, at + TIMESPEC_BYTES),
                         Step.of("clock_gettime", Nr.CLOCK_GETTIME, CLOCK_THREAD, at)));
-        ByteBuffer fields = readResult(process, at, TIMESPEC_BYTES + ResourceUsage.RUSAGE_BYTES);
-        long nanos = fields.getLong() * SECOND_NANOS + fields.getLong();
-        return ResourceUsage.read(nanos, fields);
     }
 
     private static ByteBuffer readResult(TracedProcess process, long at, int bytes) {

@@ -5,6 +5,7 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SI_KERNEL;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -46,6 +47,7 @@ public final class Injection {
     private long injectionPoint;
     private long scratch;
     private int newTid;
+    private final List<Integer> newTids = new ArrayList<>();
 
     /**
      * Prepares injections into threads of the process {@code pid}.
@@ -85,6 +87,11 @@ public final class Injection {
     /** Returns the tid of the thread or process that the last clone created, in the tracer's PID namespace. */
     public int newTid() {
         return newTid;
+    }
+
+    /** Like {@link #newTid}, for all clones of the last batch. */
+    public List<Integer> newTids() {
+        return List.copyOf(newTids);
     }
 
     /** One system call of a batch. */
@@ -182,39 +189,57 @@ public final class Injection {
 
     private void runBatch(int tid, Registers base, List<Step> steps, long[] results, int firstResult) {
         long area = scratch + ParasiteLayout.BATCH_AREA;
+        startBatch(tid, base, steps, area, scratch + ParasiteLayout.BATCH_STACK);
+        awaitTrap(tid);
+        System.arraycopy(resultsOf(steps, area), 0, results, firstResult, steps.size());
+    }
+
+    /** Lets a thread begin a batch. The steps are stored at {@code area}. */
+    void startBatch(int tid, Registers base, List<Step> steps, long area, long stackTop) {
         memory.write(pid, area, encode(steps));
         Registers r = base.copy();
         r.rip(scratch + ParasiteLayout.BATCH);
         r.origRax(-1);
         r.argument(0, area);
-        r.rsp(scratch + ParasiteLayout.BATCH_STACK);
+        r.rsp(stackTop);
         ptrace.setRegisters(tid, r);
-        runToTrap(tid);
+        newTids.clear();
+        resume(tid);
+    }
+
+    private void resume(int tid) {
+        Kernel.check(ptrace.resume(tid, 0), "running system calls in thread " + tid);
+    }
+
+    /** Returns the results of a batch that has ended. Throws for the first failed call that must succeed. */
+    long[] resultsOf(List<Step> steps, long area) {
         ByteBuffer output =
                 ByteBuffer.wrap(memory.read(pid, area, size(steps.size()))).order(ByteOrder.LITTLE_ENDIAN);
         int done = (int) output.getLong(8);
-        for (int i = 0; i < steps.size(); i++) {
-            int offset = ParasiteLayout.BATCH_HEAD_BYTES + (i + 1) * ParasiteLayout.STEP_BYTES - 8;
-            results[firstResult + i] = i <= done ? output.getLong(offset) : 0;
+        long[] results = new long[steps.size()];
+        for (int i = 0; i < steps.size() && i <= done; i++) {
+            results[i] = output.getLong(ParasiteLayout.BATCH_HEAD_BYTES + (i + 1) * ParasiteLayout.STEP_BYTES - 8);
         }
         if (done < steps.size()) {
-            throw new KernelException(
-                    steps.get(done).fullDescription() + " in process " + pid, (int) -results[firstResult + done]);
+            throw new KernelException(steps.get(done).fullDescription() + " in process " + pid, (int) -results[done]);
         }
+        return results;
     }
 
-    private void runToTrap(int tid) {
+    /** Waits for the end of a batch. */
+    void awaitTrap(int tid) {
         while (true) {
-            Kernel.check(ptrace.resume(tid, 0), "running system calls in thread " + tid);
             WaitStatus status = ptrace.await(tid);
             if (!status.stopped()) {
                 throw new TraceeEnded(status);
             }
             if (isNewThread(status)) {
                 newTid = (int) ptrace.eventMessage(tid);
+                newTids.add(newTid);
             } else if (status.event() == 0 && status.signal() == SIGTRAP && isBreakpoint(tid)) {
                 return;
             }
+            resume(tid);
         }
     }
 

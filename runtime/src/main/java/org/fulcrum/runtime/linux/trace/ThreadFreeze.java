@@ -2,7 +2,11 @@ package org.fulcrum.runtime.linux.trace;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTRAP;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.WaitStatus;
@@ -32,6 +36,11 @@ final class ThreadFreeze {
 
     private static final long STOP_POLL_INTERVAL_NANOS = 20_000;
 
+    /**
+     * Max number of threads that stop at the same time. Until its stop is handled, a thread's call may be cut short.
+     */
+    private static final int MAX_STOPPING = 32;
+
     private static final long BRIEF_RUN_NANOS = 20_000;
     private static final int MAX_STOPS_IN_BRIEF_RUN = 4;
 
@@ -53,8 +62,46 @@ final class ThreadFreeze {
         this.stash = stash;
     }
 
-    /** Attaches to a thread and stops it. Returns false if the thread has ended. */
-    boolean seize(int tid, long options) {
+    /**
+     * Attaches to threads and stops them together. {@code stopped} receives each thread that has not ended, also if
+     * another thread makes this method fail.
+     */
+    void seizeAll(List<Integer> tids, long options, IntConsumer stopped) {
+        Deque<Integer> stopping = new ArrayDeque<>();
+        try {
+            for (int tid : tids) {
+                if (requestStop(tid, options)) {
+                    stopping.add(tid);
+                }
+                if (stopping.size() == MAX_STOPPING) {
+                    awaitStops(stopping, stopped);
+                }
+            }
+        } finally {
+            awaitStops(stopping, stopped);
+        }
+    }
+
+    private void awaitStops(Deque<Integer> stopping, IntConsumer stopped) {
+        long startNanos = System.nanoTime();
+        KernelException failure = null;
+        while (!stopping.isEmpty()) {
+            int tid = stopping.removeLast(); // the end of the first thread is reported last
+            try {
+                if (awaitStop(tid, startNanos)) {
+                    stopped.accept(tid);
+                }
+            } catch (KernelException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /** Attaches to a thread and asks it to stop. Returns false if the thread has ended. */
+    private boolean requestStop(int tid, long options) {
         long startNanos = System.nanoTime();
         long attached = ptrace.seize(tid, options);
         // EPERM means that the thread has a tracer or is just ending. The kernel has already attached this tracer to
@@ -70,7 +117,10 @@ final class ThreadFreeze {
             LockSupport.parkNanos(FORMER_TRACER_POLL_INTERVAL_NANOS);
             attached = ptrace.seize(tid, options);
         }
-        return Kernel.failed(attached) ? awaitStop(tid) : stop(tid);
+        if (!Kernel.failed(attached)) {
+            ptrace.interrupt(tid);
+        }
+        return true;
     }
 
     /**
@@ -112,8 +162,12 @@ final class ThreadFreeze {
 
     /** Waits until a thread has stopped, after a request to stop. Returns false if the thread has ended instead. */
     boolean awaitStop(int tid) {
+        return awaitStop(tid, System.nanoTime());
+    }
+
+    private boolean awaitStop(int tid, long startNanos) {
         while (true) {
-            WaitStatus status = awaitStatus(tid);
+            WaitStatus status = awaitStatus(tid, startNanos);
             if (!status.stopped() || status.event() == WaitStatus.EVENT_STOP) {
                 return status.stopped();
             }
@@ -137,8 +191,7 @@ final class ThreadFreeze {
      * Waits until a thread stops or ends. Times out after 10 s, because a thread may be in an uninterruptible sleep.
      * For example, it may wait for a file server that is gone. Such a thread must not block a move for ever.
      */
-    private WaitStatus awaitStatus(int tid) {
-        long startNanos = System.nanoTime();
+    private WaitStatus awaitStatus(int tid, long startNanos) {
         WaitStatus status = ptrace.poll(tid);
         while (status.tid() == 0) {
             long waited = System.nanoTime() - startNanos;
@@ -163,7 +216,8 @@ final class ThreadFreeze {
      * too (ptrace(2), PTRACE_O_TRACEVFORK). If the child stayed stopped, its parent would wait for it uninterruptibly.
      */
     private void releaseChild(int child) {
-        if (!ProcFs.threads(pid).contains(child) && awaitStatus(child).stopped()) {
+        if (!ProcFs.threads(pid).contains(child)
+                && awaitStatus(child, System.nanoTime()).stopped()) {
             ptrace.detach(child);
         }
     }

@@ -162,17 +162,18 @@ public final class TracedProcess {
     public void seizeAll(long options, int except) {
         Set<Integer> attached = new HashSet<>(hostTid.values());
         boolean nested = PidNamespace.isNested(pid);
-        boolean more = true;
-        while (more) {
-            more = false;
-            for (int tid : ProcFs.threads(pid)) {
-                if (tid != except && !attached.contains(tid) && threadFreeze.seize(tid, options)) {
-                    attached.add(tid);
-                    hostTid.put(nested ? PidNamespace.innerId(tid) : tid, tid);
-                    repeatCallEndedByStop(tid);
-                    more = true;
-                }
-            }
+        for (int before = -1; before < attached.size(); ) {
+            before = attached.size();
+            threadFreeze.seizeAll(
+                    ProcFs.threads(pid).stream()
+                            .filter(tid -> tid != except && !attached.contains(tid))
+                            .toList(),
+                    options,
+                    tid -> {
+                        attached.add(tid);
+                        hostTid.put(nested ? PidNamespace.innerId(tid) : tid, tid);
+                        repeatCallEndedByStop(tid);
+                    });
         }
         if (pid != except && !hostTid.containsKey(leader)) {
             throw new KernelException("attaching to the first thread of process " + pid, Errno.ESRCH);
@@ -228,8 +229,12 @@ public final class TracedProcess {
 
     /** Executes several calls in a thread. Returns their results. */
     public long[] batch(int homeTid, List<Injection.Step> steps) {
-        Supplier<long[]> batch = () -> injection.batch(hostTid(homeTid), stopRegisters(homeTid), steps);
-        return courier == 0 ? batch.get() : BreakpointGuard.keepIgnoredSignal(this, batch);
+        return withTraps(() -> injection.batch(hostTid(homeTid), stopRegisters(homeTid), steps));
+    }
+
+    /** Runs work in which threads stop at breakpoints. */
+    <T> T withTraps(Supplier<T> work) {
+        return courier == 0 ? work.get() : BreakpointGuard.keepIgnoredSignal(this, work);
     }
 
     /** Ends a stopped thread. */
@@ -423,15 +428,19 @@ public final class TracedProcess {
     }
 
     /**
-     * Brings a thread from any kind of stop to one after which the kernel handles its interrupted call. Only then do
-     * restart codes in the registers have an effect (arch/x86/kernel/signal.c, arch_do_signal_or_restart).
+     * Brings all threads from any kind of stop to one after which the kernel handles their interrupted calls. Only then
+     * do restart codes in the registers have an effect (arch/x86/kernel/signal.c, arch_do_signal_or_restart).
      */
-    public void prepareCallRestart(int homeTid) {
-        int tid = hostTid(homeTid);
-        ptrace.interrupt(tid);
-        ptrace.resume(tid, 0);
-        if (!threadFreeze.awaitStop(tid)) {
-            throw new KernelException("thread " + tid + " has ended", Errno.ESRCH);
+    public void prepareCallRestarts() {
+        List<Integer> tids = threads().stream().map(this::hostTid).toList();
+        for (int tid : tids) {
+            ptrace.interrupt(tid);
+            ptrace.resume(tid, 0);
+        }
+        for (int tid : tids.reversed()) { // the end of the first thread is reported last
+            if (!threadFreeze.awaitStop(tid)) {
+                throw new KernelException("thread " + tid + " has ended", Errno.ESRCH);
+            }
         }
     }
 

@@ -8,7 +8,9 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,7 @@ import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.job.EarlyFamily;
@@ -63,6 +66,7 @@ final class JobArrival implements AutoCloseable {
     private final JobMessage.Offer offer;
     private final CompletableFuture<FrameStream> pages = new CompletableFuture<>();
     private final List<MemoryPromises.Promise> promises = new ArrayList<>();
+    private final Map<Integer, Integer> stagedFiles = new HashMap<>();
     private @Nullable Agent root;
     private @Nullable UserAgent agent;
     private @Nullable Handover handover;
@@ -93,6 +97,7 @@ final class JobArrival implements AutoCloseable {
                             .toList()));
                 case JobMessage.Begin begin -> begin(begin);
                 case JobMessage.Stage stage -> stage(stage);
+                case JobMessage.StageMemory memory -> stage(memory);
                 case JobMessage.Build build -> {
                     link.stream().socket().timeout(JobLink.STEP_TIMEOUT_MILLIS);
                     receive(build, Objects.requireNonNull(handover, "the move has not begun"));
@@ -174,6 +179,29 @@ final class JobArrival implements AutoCloseable {
         link.send(new JobMessage.Begun(precopy.token()));
     }
 
+    private void stage(JobMessage.StageMemory memory) throws IOException {
+        if (handover == null
+                || !stagedFiles.containsKey(memory.number()) && stagedFiles.size() >= SharedCopies.MAX_FILES) {
+            throw new IOException("received a message that does not belong to this step of a move");
+        }
+        link.receiveFile(
+                stagedFiles.computeIfAbsent(memory.number(), _ -> NewFiles.createMemory(agent(), memory.name())));
+        link.send(new JobMessage.Done());
+    }
+
+    /** Returns the descriptors of the staged files by their index in the image. */
+    private Map<Integer, Integer> stagedFilesByIndex(JobMessage.Build build) {
+        Map<Integer, Integer> byIndex = new HashMap<>();
+        for (int number = 0; number < build.stagedFiles().size(); number++) {
+            if (build.stagedFiles().get(number) >= 0) {
+                byIndex.put(
+                        build.stagedFiles().get(number),
+                        Objects.requireNonNull(stagedFiles.get(number), "a copied file has not arrived"));
+            }
+        }
+        return byIndex;
+    }
+
     /** Returns the keeper, and the staged processes if the frozen job still fits them. */
     private EarlyProcesses firstProcesses(JobMessage.Build build) throws IOException {
         if (precopy != null) {
@@ -235,7 +263,8 @@ final class JobArrival implements AutoCloseable {
         try (NewFiles files = new NewFiles(
                 family.startUserAgent(0), build.image(), context.moves().hashes())) {
             StaleCaches.drop(agent(), build.image(), offer.job().startedMillis());
-            files.create(family, link::receiveFile);
+            files.create(family, link::receiveFile, stagedFilesByIndex(build));
+            closeStagedFiles();
             for (Relay relay : build.image().relays()) {
                 context.pumps()
                         .start(
@@ -290,9 +319,15 @@ final class JobArrival implements AutoCloseable {
         return locks;
     }
 
+    private void closeStagedFiles() {
+        stagedFiles.values().forEach(Descriptors::close);
+        stagedFiles.clear();
+    }
+
     @Override
     public void close() {
         closeStaged();
+        closeStagedFiles();
         promises.forEach(MemoryPromises.Promise::close);
         CompletableFuture<?> unusedClosing = pages.thenAccept(FrameStream::close);
         if (agent != null) {

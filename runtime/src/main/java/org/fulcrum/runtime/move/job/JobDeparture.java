@@ -116,7 +116,11 @@ final class JobDeparture {
         }
         MoveCost cost = progress.cost();
         return new MoveResult.Moved(new MoveCost(
-                cost.from(), node, cost.bytes() + link.contentBytes(), cost.totalMillis(), cost.frozenMillis()));
+                cost.from(),
+                node,
+                cost.bytes() + link.contentBytes() + precopy.shared().bytes(),
+                cost.totalMillis(),
+                cost.frozenMillis()));
     }
 
     private MoveResult rolledBack(String cause) {
@@ -191,7 +195,12 @@ final class JobDeparture {
                 JobSender sender = new JobSender(link, examination.agent(), found, freeze.members(), precopy);
                 progress.captured(sender.processes());
                 createdSegments = found.systemV().created();
-                blockers = blockers(examination.offer(members, sender.pageBytes() + found.fileBytes(true)));
+                blockers = blockers(examination.offer(
+                        members,
+                        sender.pageBytes()
+                                + Math.max(
+                                        0,
+                                        found.fileBytes(true) - precopy.shared().bytes())));
                 if (blockers.isEmpty()) {
                     progress.phase(MovePhase.STREAM);
                     sender.send(pages, startRelays(handover.record(), found), progress::bytesDone);

@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.abi.Errno;
@@ -38,7 +39,7 @@ final class JobLink implements AutoCloseable {
     private static final int CONTENT_BYTES = 256 << 10;
 
     private final FrameStream stream;
-    private @Nullable NativeMemory content;
+    private @Nullable NativeMemory frame;
     private long contentBytes;
 
     /** Thrown when the other node has answered with {@link JobMessage.Failed}. */
@@ -147,9 +148,7 @@ final class JobLink implements AutoCloseable {
     }
 
     private void sendRange(int fd, long start, long end) throws IOException {
-        if (content == null) {
-            content = new NativeMemory(FrameHeader.BYTES + CONTENT_BYTES);
-        }
+        NativeMemory content = frame();
         for (long offset = start; offset < end; ) {
             long wanted = Math.min(CONTENT_BYTES, end - offset);
             long got = Kernel.check(
@@ -158,11 +157,28 @@ final class JobLink implements AutoCloseable {
             if (got == 0) {
                 return;
             }
-            Bandwidth.OF_NODE.await(got);
-            stream.send(CONTENT, offset, content, (int) got);
+            sendFrame(offset, (int) got);
             offset += got;
             contentBytes += got;
         }
+    }
+
+    private NativeMemory frame() {
+        if (frame == null) {
+            frame = new NativeMemory(FrameHeader.BYTES + CONTENT_BYTES);
+        }
+        return frame;
+    }
+
+    private void sendFrame(long offset, int length) throws IOException {
+        Bandwidth.OF_NODE.await(length);
+        stream.send(CONTENT, offset, frame(), length);
+    }
+
+    /** Sends a part of a file. */
+    void sendContent(long offset, ByteBuffer bytes) throws IOException {
+        frame().buffer().put(FrameHeader.BYTES, bytes, 0, bytes.limit());
+        sendFrame(offset, bytes.limit());
     }
 
     /** Returns the number of bytes of files that were sent. */

@@ -38,6 +38,9 @@ public sealed interface JobMessage {
     /** Asks the receiver to create processes for the rounds before the pause. The answer is {@link Begun}. */
     record Stage(EarlyFamily family, Clocks.Reading clocks) implements JobMessage {}
 
+    /** Announces changes of the file in memory with this number. They follow like the content of a file. */
+    record StageMemory(int number, String name) implements JobMessage {}
+
     /** Has the token of the connections for the pages. */
     record Begun(String pagesToken) implements JobMessage {}
 
@@ -45,8 +48,16 @@ public sealed interface JobMessage {
      * The frozen job. The contents of its files follow, and the answer to them is {@link Done}.
      *
      * @param isStaged whether the job is built on the processes of {@link Stage}
+     * @param stagedFiles for each number of {@link StageMemory}, the index among the image's files, or -1; no content
+     *     follows for them
      */
-    record Build(JobImage image, Clocks.Reading clocks, long rawLeadNanos, byte[] vdso, boolean isStaged)
+    record Build(
+            JobImage image,
+            Clocks.Reading clocks,
+            long rawLeadNanos,
+            byte[] vdso,
+            boolean isStaged,
+            List<Integer> stagedFiles)
             implements JobMessage {}
 
     /**

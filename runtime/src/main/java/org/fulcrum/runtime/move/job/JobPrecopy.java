@@ -24,6 +24,7 @@ import org.fulcrum.runtime.platform.job.FamilyPlan;
 import org.fulcrum.runtime.precopy.Precopy;
 import org.fulcrum.runtime.precopy.ProcessAtHome;
 import org.fulcrum.runtime.precopy.RunningProcess;
+import org.fulcrum.runtime.precopy.SharedMemory;
 import org.fulcrum.runtime.wire.Frames;
 
 /** The rounds of a job's move, at its old home. Used by one thread. */
@@ -31,11 +32,13 @@ final class JobPrecopy implements AutoCloseable {
     private final JobContext context;
     private final JobLink link;
     private final Precopy precopy = new Precopy();
+    private final SharedCopies shared;
     private Optional<EarlyFamily> early = Optional.empty();
 
     JobPrecopy(JobContext context, JobLink link) {
         this.context = context;
         this.link = link;
+        shared = new SharedCopies(link);
     }
 
     /** Copies the memory of the job's large processes while the job runs. */
@@ -56,7 +59,9 @@ final class JobPrecopy implements AutoCloseable {
                             handover.copy().recordOf(ProcessId.of(pid)),
                             () -> Preflight.stopBlocker(pid).map(Reason::text)));
         }
+        List<SharedMemory> files;
         try (JobExamination.Result found = examination.examine(members, false)) {
+            files = shared.open(found, examination.agent());
             early = plan(found.inventory()).map(births -> EarlyFamily.of(births, processes.keySet()));
         }
         if (early.isPresent()) {
@@ -67,6 +72,7 @@ final class JobPrecopy implements AutoCloseable {
             InetSocketAddress port = context.streamPort(handover.record().peer());
             progress.continues(precopy.run(
                     processes,
+                    files,
                     () -> context.moves()
                             .server()
                             .client()
@@ -110,8 +116,13 @@ final class JobPrecopy implements AutoCloseable {
         return precopy.selectorOf(pid);
     }
 
+    SharedCopies shared() {
+        return shared;
+    }
+
     @Override
     public void close() {
         precopy.close();
+        shared.close();
     }
 }

@@ -119,11 +119,13 @@ final class JobSender {
                 found.systemV().segments(),
                 relays,
                 scope.outputName());
+        precopy.shared().complete(found);
+        List<Integer> stagedFiles = precopy.shared().indexesIn(found);
         link.send(new JobMessage.Build(
-                image, Clocks.of(scope.firstPid()), Clocks.rawLeadNanos(), HomeProcess.vdso(), isStaged));
+                image, Clocks.of(scope.firstPid()), Clocks.rawLeadNanos(), HomeProcess.vdso(), isStaged, stagedFiles));
         sendContents(agent, found.scratch());
         for (UsedFile file : inventory.files()) {
-            if (found.files().get(file.index()).isCopied()) {
+            if (found.files().get(file.index()).isCopied() && !stagedFiles.contains(file.index())) {
                 sendCopy(file);
             }
         }

@@ -76,6 +76,7 @@ final class HomeSource implements MoveSource, StoppedProcess {
         try {
             progress.continues(precopy.run(
                     Map.of(0, new ProcessAtHome(process.pid(), record, this::stopBlocker)),
+                    List.of(),
                     () -> context.server()
                             .client()
                             .open(target.host(), target.port(), target.precopyToken(), Frames.PURPOSE_PRECOPY),
