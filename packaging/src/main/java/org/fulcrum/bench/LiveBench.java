@@ -24,6 +24,7 @@ final class LiveBench {
     private static final int MEBIBYTES = 1024;
     private static final int LARGE_MEBIBYTES = 8 * MEBIBYTES;
     private static final int MEGABYTES_PER_SECOND = 100;
+    private static final long FREEING_TIMEOUT_NANOS = 30_000_000_000L;
     private static final String STREAM = "one TCP stream";
     private static final String OLD_RELEASE = "0.1";
 
@@ -72,6 +73,12 @@ final class LiveBench {
 
     /** Moves a writer. {@code program} names it on the command line. */
     private Trip move(Probe writer, String target, String... program) throws IOException {
+        // The source of the previous move may still be freeing its memory.
+        long deadline = System.nanoTime() + FREEING_TIMEOUT_NANOS;
+        Lab.CommandResult verdict;
+        do {
+            verdict = lab.fulcrum(HOME, words("explain", program, target));
+        } while (verdict.status() != 0 && System.nanoTime() - deadline < 0);
         double estimate = lab.json(HOME, words("explain", program, target))
                 .getAsJsonObject()
                 .get("estimatedPauseMillis")

@@ -121,6 +121,14 @@ class LiveMoveTest {
             assertTrue(activity().get("round").getAsInt() > 0, () -> activity().toString());
         }
 
+        /** The move of a job is listed only while it lasts, so it begins slowly. */
+        void moveJob(int megabytesPerSecond) {
+            limit(SLOW_MEGABYTES_PER_SECOND);
+            Process move = startMove(1, "--job", "n2");
+            limit(megabytesPerSecond);
+            Lab.awaitResult(move, TIMEOUT).requireSuccess();
+        }
+
         private String[] migrate(String... words) {
             return Stream.concat(Stream.of("fulcrum", "migrate", Integer.toString(pid)), Stream.of(words))
                     .toArray(String[]::new);
@@ -188,7 +196,7 @@ class LiveMoveTest {
     @Test
     void jobKeepsPrivateAndSharedMemory() throws IOException {
         try (Program program = new Program(PAGES_JOB, 16)) {
-            program.moveTo("--job", "n2");
+            program.moveJob(0);
             program.assertPagesAreRight();
         }
     }
@@ -216,9 +224,8 @@ class LiveMoveTest {
         os.read(0, 1)
         print(all(struct.unpack_from("q", memory, at)[0] == i for i in range(1, step + 1) for at in places(i)))
         """);
-        limit(4 * SLOW_MEGABYTES_PER_SECOND);
         try (Program program = new Program("/usr/bin/python3 /tmp/hidden.py", 48)) {
-            program.moveTo("--job", "n2");
+            program.moveJob(4 * SLOW_MEGABYTES_PER_SECOND);
             program.assertEndsWith("True");
         }
     }
