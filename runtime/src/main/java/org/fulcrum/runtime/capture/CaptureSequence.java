@@ -3,6 +3,7 @@ package org.fulcrum.runtime.capture;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.pages.PageSelection;
@@ -26,11 +27,16 @@ public final class CaptureSequence {
             StoppedProcess process,
             Function<List<Vma>, Collection<String>> missingFiles,
             PageSelection.Selector selector) {
-        ProcessImage image = Mailboxes.imageForMove(key, process.readImage());
+        ProcessImage actual = process.readImage();
+        ProcessImage image = Mailboxes.imageForMove(key, actual);
         process.sealMailbox(); // must precede the page scan: senders no longer write to a sealed mailbox
         List<Vma> mappings = image.mappings();
         Map<Vma, Long> whole = MissingFiles.wholeMappings(process.localPid(), mappings, missingFiles.apply(mappings));
-        PageSelection pages = selector.select(process.localPid(), image, whole);
+        // The mailboxes of others look like private memory in the image, but must arrive empty.
+        List<Vma> withContent = mappings.stream()
+                .filter(Set.copyOf(actual.mappings())::contains)
+                .toList();
+        PageSelection pages = selector.select(process.localPid(), image.with(withContent), whole);
         return new CapturedProcess(
                 image, pages.unsent(), List.copyOf(whole.keySet()), process.usage(image), pages.kept());
     }

@@ -72,7 +72,7 @@ final class MoveLayouts {
                     }
                 },
                 (in, version) -> new ControlMessage.ExplainAnswer(
-                        in.readLong(), WireParts.verdict(in).withTotalMillis(version == 2 ? in.readDouble() : 0)));
+                        in.readLong(), WireParts.verdict(in).withTotalMillis(version >= 2 ? in.readDouble() : 0)));
     }
 
     static MessageLayout<ControlMessage.CancelQuestion> cancelQuestion() {

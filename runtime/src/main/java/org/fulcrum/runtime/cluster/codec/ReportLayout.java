@@ -29,7 +29,7 @@ final class ReportLayout {
 
     static MessageLayout<NodeReport> layout() {
         return new MessageLayout<>(
-                7, 8, r -> r.hasRounds() ? 8 : 7, ReportLayout::write, (in, version) -> read(in, version == 8));
+                7, 8, r -> r.hasRounds() ? 8 : 7, ReportLayout::write, (in, version) -> read(in, version >= 8));
     }
 
     static MessageLayout<ControlMessage.ListsQuestion> listsQuestion() {
@@ -46,7 +46,7 @@ final class ReportLayout {
                     out.writeLong(m.id());
                     write(out, m.report());
                 },
-                (in, version) -> new ControlMessage.ListsAnswer(in.readLong(), read(in, version == 2)));
+                (in, version) -> new ControlMessage.ListsAnswer(in.readLong(), read(in, version >= 2)));
     }
 
     private static void write(Output out, NodeReport r) {

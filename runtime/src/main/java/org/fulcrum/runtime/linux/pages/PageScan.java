@@ -110,8 +110,8 @@ public final class PageScan {
     }
 
     private static ScanRequest.Search changedSearch(Vma v) {
-        // The kernel reports shared memory as file pages. To tell file pages from others is slow.
-        long absent = v.shared() ? 0 : ScanRequest.IS_ZERO | (v.inode() == 0 ? 0 : ScanRequest.IS_FILE);
+        // The kernel reports shared memory as file pages.
+        long absent = v.shared() ? 0 : ScanRequest.IS_ZERO | ScanRequest.IS_FILE;
         return new ScanRequest.Search(absent, ScanRequest.IS_PRESENT | ScanRequest.IS_SWAPPED, 0, false);
     }
 }

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -151,6 +152,18 @@ public final class Samples {
                         23, 4711, new ProcessTerms.Change(Optional.of(ProcessTerms.Kind.OVERDUE), Optional.of(true))));
         all.put("Termed", new ControlMessage.TermsAnswer(24, new ProcessTerms(ProcessTerms.Kind.URGENT, true)));
         all.put("Planned", new ControlMessage.PlanAnswer(22, plan()));
+        NodeReport withRounds = report().withRounds(_ -> new Activity.Copy(2, 350, 25));
+        all.put("NodeReport with rounds", withRounds);
+        all.put("ListsAnswer with rounds", new ControlMessage.ListsAnswer(53, withRounds));
+        all.put(
+                "MoveQuestion with timing",
+                new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.PLAIN.withTiming(new MoveTiming(200, 9_000))));
+        all.put(
+                "Explained with total time",
+                new ControlMessage.ExplainAnswer(
+                        10, Verdict.of(List.of(), 5, 6.5).withTotalMillis(70.5)));
+        all.put("CancelQuestion", new ControlMessage.CancelQuestion(56, 4711));
+        all.put("CancelAnswer", new ControlMessage.CancelAnswer(57, "n2"));
         return all;
     }
 
