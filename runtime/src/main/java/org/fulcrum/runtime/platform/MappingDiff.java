@@ -45,16 +45,40 @@ public final class MappingDiff {
         List<Step> steps = new ArrayList<>();
         long from = 0;
         boolean first = true;
+        Set<Vma> renewed = inPieces(current, wanted);
         Cursor currentCursor = new Cursor(current);
         Cursor wantedCursor = new Cursor(wanted);
         for (long to : bounds) {
             if (!first) {
-                addPiece(currentCursor.at(from), wantedCursor.at(from), from, to, steps);
+                Vma next = wantedCursor.at(from);
+                addPiece(renewed.contains(next) ? null : currentCursor.at(from), next, from, to, steps);
             }
             from = to;
             first = false;
         }
         return steps;
+    }
+
+    /**
+     * Returns the wanted private memory that would consist of several mappings. The kernel does not always merge them,
+     * and mremap(2) fails for a range with more than one mapping.
+     */
+    private static Set<Vma> inPieces(List<Vma> current, List<Vma> wanted) {
+        Cursor cursor = new Cursor(current);
+        List<Vma> sealed = current.stream().filter(v -> v.has(VmaFlag.SEALED)).toList();
+        Set<Vma> found = new HashSet<>();
+        for (Vma v :
+                wanted.stream().sorted(Comparator.comparingLong(Vma::start)).toList()) {
+            Vma first = cursor.at(v.start());
+            if (!v.shared()
+                    && v.inode() == 0
+                    && !v.stack()
+                    && (first == null || first.end() < v.end())
+                    && sealed.stream().noneMatch(s -> s.overlaps(v.start(), v.end()))) {
+                found.add(v);
+            }
+        }
+        return found;
     }
 
     private static Set<Long> bounds(List<Vma> a, List<Vma> b) {

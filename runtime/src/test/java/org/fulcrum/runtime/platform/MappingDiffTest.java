@@ -41,6 +41,17 @@ class MappingDiffTest {
         assertEquals(3, plan.getFirst().currentProtection());
     }
 
+    /** The program could not resize memory that the kernel sees as two mappings. */
+    @Test
+    void memoryThatHasGrownOrSpansTwoMappingsIsMappedInOnePiece() {
+        Vma wanted = memory(0x1000, 0x4000, 3);
+        List<MappingDiff.Step> whole = List.of(new MappingDiff.Step(MappingDiff.Action.MAP, wanted, 0, 0));
+        assertEquals(whole, MappingDiff.plan(List.of(memory(0x1000, 0x2000, 3)), List.of(wanted)));
+        assertEquals(
+                whole,
+                MappingDiff.plan(List.of(memory(0x1000, 0x2000, 3), memory(0x2000, 0x4000, 3)), List.of(wanted)));
+    }
+
     @Test
     void differentFileAtSameAddressGetsNewMapping() {
         List<MappingDiff.Step> plan =
