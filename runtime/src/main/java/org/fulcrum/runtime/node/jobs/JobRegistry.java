@@ -48,6 +48,7 @@ final class JobRegistry implements AutoCloseable {
     private final SecureRandom random = new SecureRandom();
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean unsynced = new AtomicBoolean();
+    private final Thread watcher = Thread.ofPlatform().daemon().name("jobs").unstarted(this::run);
     private final List<JobEntry> inherited;
     private volatile boolean closed;
 
@@ -77,7 +78,7 @@ final class JobRegistry implements AutoCloseable {
                 end(entry.job(), OptionalInt.empty(), true);
             }
         }
-        Thread.ofPlatform().daemon().name("jobs").start(this::run);
+        watcher.start();
     }
 
     /**
@@ -332,9 +333,15 @@ final class JobRegistry implements AutoCloseable {
         return Set.copyOf(claimed);
     }
 
+    /** Waits up to 2 s for a write of the table, which the next registry would not see. */
     @Override
     public void close() {
         closed = true;
         exits.wake();
+        try {
+            watcher.join(2_000);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
