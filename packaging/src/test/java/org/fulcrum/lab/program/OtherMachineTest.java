@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Map;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
@@ -76,6 +77,35 @@ class OtherMachineTest {
         assertTrue(
                 output.contains(larger ? "signal stack of 2560 bytes" : "moved from") && output.endsWith("\n80200\n"),
                 output);
+    }
+
+    /** The machine's kernel is too old for write protection. It tracks the program at its home, and then as a guest. */
+    @Test
+    void softDirtyBitsFindEveryWrite() throws IOException {
+        LabNode node = LabNode.of(lab, "n1");
+        Path pages = Files.copy(
+                node.file(Programs.compile(node, "pages")),
+                lab.stateDirectory().resolve("pages"),
+                StandardCopyOption.COPY_ATTRIBUTES);
+        String script = """
+        cd /tmp; rm -f in; mkfifo in
+        fulcrum run --no-auto -- %s 24 2000 4000 <in >out 2>&1 &
+        exec 3>in
+        until [ "$(awk '/RssAnon/ {print $2}' /proc/$!/status)" -gt 16000 ]; do sleep 1; done
+        for node in $1 home $1 home; do
+            fulcrum migrate $! $node --allow-cpu-mismatch --pause 100ms >/dev/null || break
+        done
+        fulcrum top --once --json | grep -c '"round": [1-9]'
+        exec 3>&-; wait; cat out
+        """.formatted(pages);
+        Path file = Files.writeString(lab.stateDirectory().resolve("pages.sh"), script);
+        Duration timeout = Duration.ofMinutes(4);
+        assertEquals(
+                "4\nall pages are right\n",
+                lab.exec("n2", timeout, "sh", file.toString(), "n1").requireSuccess());
+        assertEquals(
+                "8\nall pages are right\n",
+                lab.exec("n1", timeout, "sh", file.toString(), "n2").requireSuccess());
     }
 
     @Test
