@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves programs whose memory is copied while they run. The program {@code pages} verifies each of its pages. */
 @ToleratesLoad
@@ -271,23 +272,37 @@ class LiveMoveTest {
     @SecondTier
     @ParameterizedTest
     @CsvSource({
-        "n1, 1, n2",
-        "n2, 1, n2",
-        "n1, 3, n2",
-        "n2, 3, n2",
-        "n1, 1, n2 --job",
-        "n2, 1, n2 --job",
-        "n1, 3, n2 --job"
+        "n1, 1, n1, n2",
+        "n2, 1, n1, n2",
+        "n1, 3, n1, n2",
+        "n2, 3, n1, n2",
+        "n1, 1, n1, n2 --job",
+        "n2, 1, n1, n2 --job",
+        "n1, 3, n1, n2 --job",
+        "n1, 2, n3, n2",
+        "n2, 2, n3, n2",
+        "n1, 2, n3, n1"
     })
-    void runtimeThatDiesInARoundLeavesOneProgram(String victim, int round, String order) throws IOException {
-        limit(2 * SLOW_MEGABYTES_PER_SECOND);
+    void runtimeThatDiesInARoundLeavesOneProgram(String victim, int round, String from, String order)
+            throws IOException {
         try (Program program = new Program(PAGES, 32)) {
+            if (!from.equals("n1")) {
+                program.moveTo(from);
+            }
+            limit(2 * SLOW_MEGABYTES_PER_SECOND);
             Process move = program.startMove(round, order.split(" ", -1));
             NodeRuntime runtime = new NodeRuntime(lab, victim);
             runtime.kill();
             runtime.awaitEnd();
             runtime.start(victim.equals("n1") ? "n2" : "n1", "n3");
             assertNotEquals(0, Lab.awaitResult(move, TIMEOUT).status());
+            if (!from.equals("n1")) {
+                limit(0);
+                Waits.until(
+                        "the program is at home",
+                        TIMEOUT,
+                        () -> lab.exec("n1", TIMEOUT, program.migrate("home")).status() == 0);
+            }
             program.assertLeftAlone();
             program.assertPagesAreRight();
         }
@@ -326,5 +341,54 @@ class LiveMoveTest {
             Lab.CommandResult unusedResult = Lab.awaitResult(move, TIMEOUT);
             program.assertEndsWith("ended");
         }
+    }
+
+    /** With a mapping at 0x10000000000, the scratch region also gets another address than expected. */
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(strings = {"0x20000000000", "0x10000000000"})
+    void bodyGetsTheThreadsAndFilesThatTheProgramHasAtTheFreeze(String address) throws IOException {
+        Files.writeString(home.file("/tmp/changes.py"), """
+        import ctypes, os, sys, threading
+        mmap = ctypes.CDLL(None).mmap
+        mmap.argtypes = [ctypes.c_long] * 6
+        def show(path, at):
+            with open(path, "rb") as file:
+                mmap(at, 8192, 1, 0x12, file.fileno(), 0)
+                return lambda: ctypes.string_at(at, 8192) == open(path, "rb").read(8192)
+        def start(count):
+            end = threading.Event()
+            threads = [threading.Thread(target=end.wait) for _ in range(count)]
+            [thread.start() for thread in threads]
+            return lambda: (end.set(), [thread.join() for thread in threads])
+        show("/bin/ls", 0x30000000000), show("/bin/cat", 0x30000010000)
+        stop_old = start(8)
+        data = b"x" * (32 << 20)
+        os.read(0, 1)
+        stop_old()
+        stop_new = start(3)
+        checks = [show("/bin/cat", 0x30000000000), show("/bin/ls", int(sys.argv[1], 16))]
+        print("changed", flush=True)
+        os.read(0, 1)
+        stop_new()
+        print(all(check() for check in checks))
+        """);
+        limit(SLOW_MEGABYTES_PER_SECOND);
+        try (Program program = new Program("/usr/bin/python3 /tmp/changes.py " + address, 32)) {
+            Process move = program.startMove(1, "n2");
+            // From the pause on, the body also has a thread of the runtime.
+            assertEquals(1 + 8, threadsOfBodyOn("n2"));
+            program.process.getOutputStream().write(0);
+            program.process.getOutputStream().flush();
+            assertEquals("changed", program.process.inputReader().readLine());
+            Lab.awaitResult(move, TIMEOUT).requireSuccess();
+            assertEquals(1 + 3 + 1, threadsOfBodyOn("n2"));
+            program.assertEndsWith("True");
+        }
+    }
+
+    private int threadsOfBodyOn(String node) {
+        String script = "ls /proc/$(grep -l '^30000000000-' /proc/[0-9]*/maps | cut -d/ -f3)/task | wc -l";
+        return Integer.parseInt(lab.exec(node, "sh", "-c", script).text().strip());
     }
 }

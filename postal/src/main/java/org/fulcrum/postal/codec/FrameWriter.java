@@ -90,6 +90,17 @@ public final class FrameWriter {
         return this;
     }
 
+    /** Appends the payload of another writer, in the format of {@link #putBytes(byte[])}. */
+    public FrameWriter putBytes(FrameWriter other) {
+        return putBytes(other.buffer.slice(FrameHeader.BYTES, other.length()));
+    }
+
+    /** Makes room for this many more bytes at once. */
+    public FrameWriter reserve(long bytes) {
+        ensureSpace(Math.min(bytes, maxFrameBytes - length()));
+        return this;
+    }
+
     /** Appends text in UTF-8, in the format of {@link #putBytes(byte[])}. */
     public FrameWriter putString(String value) {
         return putBytes(value.getBytes(StandardCharsets.UTF_8));

@@ -7,8 +7,6 @@ public final class MapFlags {
     /** Frees pages of shared memory. Fails if the mapping is locked. */
     public static final int MADV_REMOVE = 9;
 
-    public static final int MADV_DONTFORK = 10;
-
     public static final int MADV_HUGEPAGE = 14;
     public static final int MADV_NOHUGEPAGE = 15;
     public static final int MADV_POPULATE_WRITE = 23;

@@ -24,6 +24,7 @@ import org.fulcrum.runtime.linux.sys.HostUsers;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.ProcessOutline;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.precopy.PrecopyReceiver;
 import org.fulcrum.runtime.wire.Frames;
@@ -180,8 +181,16 @@ final class BodyConstruction implements PrecopyReceiver.Target {
                         users.forBody(user),
                         newGroup.directories()),
                 new VdsoImage(p.vdso()),
-                p.processors());
+                p.processors(),
+                files);
         promise.takenBy(localPid());
+    }
+
+    /** Builds the parts of the body that need no pause of the program. */
+    void anticipate(CommandQueue.HomeCommand command, ProcessOutline outline) throws IOException {
+        Objects.requireNonNull(group).limitThreads(outline.tids().size());
+        body().anticipate(outline);
+        command.answer(Frames.OUTLINED, new byte[0]);
     }
 
     /** Returns the image with the mailbox that the body has on this node. */
@@ -200,7 +209,6 @@ final class BodyConstruction implements PrecopyReceiver.Target {
                     image.image(),
                     image.pageRuns(),
                     image.wholeMappings(),
-                    files,
                     Objects.requireNonNull(precopy).adopt(0, image));
         }
         host.reached(HostFaultPoint.TARGET_LAID_OUT);

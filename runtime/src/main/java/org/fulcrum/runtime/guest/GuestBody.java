@@ -27,6 +27,7 @@ import org.fulcrum.runtime.linux.state.ResourceLimits;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.HomecomingCause;
+import org.fulcrum.runtime.platform.ProcessOutline;
 import org.fulcrum.runtime.precopy.Precopy;
 import org.fulcrum.runtime.precopy.WriteSampler;
 import org.fulcrum.runtime.wire.Frames;
@@ -95,6 +96,10 @@ public final class GuestBody implements LinkedBody {
         CommandQueue.HomeCommand command = new CommandQueue.HomeCommand(stream, stream.sequence());
         switch (stream.type()) {
             case Frames.PREPARE -> construction.prepare(command, Wire.prepare(stream.reader()));
+            case Frames.OUTLINE -> {
+                ProcessOutline outline = ImageCodec.outline(stream.reader());
+                commands.enqueue("preparation", command, () -> construction.anticipate(command, outline));
+            }
             case Frames.REBUILD -> {
                 CapturedProcess image = ImageCodec.capturedProcess(stream.reader());
                 commands.enqueue("rebuild", command, () -> rebuild(command, image));

@@ -70,6 +70,9 @@ public enum VmaFlag {
      * @return values for madvise(2)
      */
     public static List<Integer> advice(int now, int wanted) {
+        if (now == wanted) {
+            return List.of();
+        }
         List<VmaFlag> lost = Arrays.stream(values())
                 .filter(t -> t.oppositeAdvice >= 0 && (now & ~wanted & t.bit()) != 0)
                 .toList();

@@ -65,6 +65,9 @@ public final class Frames {
     /** Home to host: the bytes of a file that follow a read. The result of this read is the next frame. */
     public static final int READ_AHEAD = 25;
 
+    /** Home to host: the outline of the running program, so that the body gets files and threads before the pause. */
+    public static final int OUTLINE = 26;
+
     /** Host to home: the empty body is ready. Contains the paths of the files that the host lacks. */
     public static final int PREPARED = 40;
 
@@ -136,6 +139,9 @@ public final class Frames {
 
     /** Host to home: the answer to {@link #MEASURE}. */
     public static final int MEASURED = 61;
+
+    /** Host to home: the answer to {@link #OUTLINE}. */
+    public static final int OUTLINED = 62;
 
     /** Host to home: the program has read bytes of {@link #READ_AHEAD}, so the offset of the file must advance. */
     public static final int FILE_OFFSET = 70;

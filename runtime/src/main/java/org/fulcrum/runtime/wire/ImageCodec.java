@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.wire;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +12,11 @@ import org.fulcrum.runtime.platform.AreaPages;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessOutline;
 import org.fulcrum.runtime.platform.ProcessSettings;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ThreadImage;
+import org.fulcrum.runtime.platform.Vma;
 
 /** Encodes and decodes the image of a process as tagged sections, for moves and for the journal. Thread-safe. */
 public final class ImageCodec {
@@ -111,5 +114,25 @@ public final class ImageCodec {
                 List.of(),
                 List.of(),
                 ProcessSettings.NONE);
+    }
+
+    /** Encodes the outline of a running program. */
+    public static byte[] outline(ProcessOutline outline) {
+        FrameWriter w = new FrameWriter(MAX_BYTES).putLong(outline.scratchBase());
+        ImageFields.mappings(w, outline.files());
+        w.putInt(outline.tids().size());
+        outline.tids().forEach(w::putInt);
+        return w.payload();
+    }
+
+    /** Decodes the outline of a running program. */
+    public static ProcessOutline outline(FrameReader r) throws FrameException {
+        long scratchBase = r.int64();
+        List<Vma> files = ImageFields.mappings(r);
+        List<Integer> tids = new ArrayList<>();
+        for (int i = Wire.count(r, Integer.BYTES); i > 0; i--) {
+            tids.add(r.int32());
+        }
+        return new ProcessOutline(scratchBase, files, tids);
     }
 }

@@ -24,12 +24,19 @@ import org.fulcrum.runtime.platform.Vma;
  */
 final class ImageFields {
     private static final int MIN_THREAD_BYTES = 64;
+
+    /** Usual max size of a thread without its extended state. */
+    private static final long THREAD_BYTES = 384;
+
     private static final int TIMER_BYTES = 40;
     private static final int OPEN_MEMORY_BYTES = 24;
 
     private ImageFields() {}
 
     static void threads(FrameWriter w, List<ThreadImage> items) {
+        w.reserve(items.stream()
+                .mapToLong(t -> THREAD_BYTES + t.extendedState().length)
+                .sum());
         w.putInt(items.size());
         items.forEach(item -> thread(w, item));
     }

@@ -15,6 +15,9 @@ final class ImageSections {
     private static final Map<Integer, ImageSection> SECTION_BY_TAG = Stream.of(ImageSection.values())
             .collect(Collectors.toUnmodifiableMap(section -> section.tag, section -> section));
 
+    /** Size of the tag, the flag and the length of a section. */
+    private static final int HEADER_BYTES = 7;
+
     private final Map<ImageSection, ByteBuffer> contents = new EnumMap<>(ImageSection.class);
 
     /** Splits an image. Skips unknown optional sections, and refuses unknown required sections. */
@@ -35,12 +38,16 @@ final class ImageSections {
 
     /** Encodes an image. Each writer writes the content of its section. */
     static byte[] encode(Map<ImageSection, Consumer<FrameWriter>> writers) {
-        FrameWriter image = new FrameWriter(ImageCodec.MAX_BYTES).putU16(writers.size());
-        writers.forEach((section, writer) -> {
-            FrameWriter content = new FrameWriter(ImageCodec.MAX_BYTES);
-            writer.accept(content);
-            image.putU16(section.tag).putBoolean(section.required).putBytes(content.payload());
-        });
+        Map<ImageSection, FrameWriter> contents = new EnumMap<>(ImageSection.class);
+        writers.forEach((section, writer) ->
+                writer.accept(contents.computeIfAbsent(section, _ -> new FrameWriter(ImageCodec.MAX_BYTES))));
+        FrameWriter image = new FrameWriter(ImageCodec.MAX_BYTES)
+                .putU16(writers.size())
+                .reserve(contents.values().stream()
+                        .mapToLong(content -> HEADER_BYTES + content.length())
+                        .sum());
+        contents.forEach((section, content) ->
+                image.putU16(section.tag).putBoolean(section.required).putBytes(content));
         return image.payload();
     }
 

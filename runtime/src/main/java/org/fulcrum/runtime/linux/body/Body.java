@@ -21,6 +21,7 @@ import org.fulcrum.runtime.abi.SyscallTable;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.linux.files.BodyFiles;
 import org.fulcrum.runtime.linux.memory.Adoption;
+import org.fulcrum.runtime.linux.memory.EarlyMappings;
 import org.fulcrum.runtime.linux.memory.FileViews;
 import org.fulcrum.runtime.linux.memory.HugePages;
 import org.fulcrum.runtime.linux.memory.MemoryLayout;
@@ -38,7 +39,6 @@ import org.fulcrum.runtime.linux.state.Capture;
 import org.fulcrum.runtime.linux.state.InterruptedWaits;
 import org.fulcrum.runtime.linux.state.RegisterRoom;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
-import org.fulcrum.runtime.linux.state.SignalRequeue;
 import org.fulcrum.runtime.linux.state.ThreadRebuild;
 import org.fulcrum.runtime.linux.state.ThreadTimers;
 import org.fulcrum.runtime.linux.state.UsageHooks;
@@ -59,6 +59,7 @@ import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessOutline;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ResourceUsage;
 import org.fulcrum.runtime.platform.ThreadImage;
@@ -90,17 +91,19 @@ public final class Body implements AutoCloseable {
     private final int pid;
     private final VdsoImage homeVdso;
     private final BodySignals signals;
+    private final EarlyBody early;
     private final ProcessorMasks processorMasks;
     private long completedAtNanos;
     private ProcessUsage missingUsage = ProcessUsage.NONE;
     private @Nullable MemoryLayout layout;
     private @Nullable HomeVdso vdso;
     private @Nullable ArrivalSettings arrival;
+    private @Nullable Capture lastCapture;
 
     /** The state from before a capture, as far as the capture has changed it. Confined to the tracer thread. */
     private @Nullable ProcessImage undo;
 
-    private Body(Vessel vessel, int pid, VdsoImage homeVdso, byte[] homeProcessors) {
+    private Body(Vessel vessel, int pid, VdsoImage homeVdso, byte[] homeProcessors, BodyFiles files) {
         processorMasks = new ProcessorMasks(Scheduling.processorsOf(vessel.body()), homeProcessors);
         this.homeVdso = homeVdso;
         this.vessel = vessel;
@@ -108,6 +111,7 @@ public final class Body implements AutoCloseable {
         tracer = Tracer.ofBody(pid, vessel.body());
         process = new TracedProcess(tracer.ptrace(), vessel.body(), pid);
         signals = new BodySignals(process);
+        early = new EarlyBody(process, files);
     }
 
     /**
@@ -115,11 +119,13 @@ public final class Body implements AutoCloseable {
      *
      * @param homeVdso the vdso that the home node's kernel maps into every process
      * @param homeProcessors mask of the home node's processors
+     * @param files the files that the body may map
      */
-    public static Body create(Path vesselProgram, Vessel.BodySpec order, VdsoImage homeVdso, byte[] homeProcessors)
+    public static Body create(
+            Path vesselProgram, Vessel.BodySpec order, VdsoImage homeVdso, byte[] homeProcessors, BodyFiles files)
             throws IOException {
         Vessel vessel = Vessel.start(vesselProgram, order);
-        Body body = new Body(vessel, order.pid(), homeVdso, homeProcessors);
+        Body body = new Body(vessel, order.pid(), homeVdso, homeProcessors, files);
         try {
             body.tracer.run(body::seize);
             return body;
@@ -158,22 +164,26 @@ public final class Body implements AutoCloseable {
 
     /** Makes the empty body receive pages while the program still runs elsewhere. */
     public StagedMemory stage() throws IOException {
-        tracer.run(process::injectInVdso);
+        tracer.run(early::allowCalls);
         return new StagedMemory(
                 localPid(),
                 (nr, arguments) -> tracer.call(() -> process.call(pid, nr, arguments)),
                 new ProcessMemoryFile(localPid()));
     }
 
+    /** Builds the parts of the body that need no pause of the program. */
+    public void anticipate(ProcessOutline outline) {
+        tracer.run(() -> early.build(outline));
+    }
+
     /** Creates the memory mappings of the image in the body. */
-    public void layOut(ProcessImage image, PageRuns runs, List<Vma> missingFiles, BodyFiles files, Adoption adoption) {
+    public void layOut(ProcessImage image, PageRuns runs, List<Vma> missingFiles, Adoption adoption) {
         tracer.run(() -> {
-            process.injectInVdso();
-            process.createScratch(image.scratchBase(), SignalRequeue.requiredSlots(image));
+            EarlyMappings files = early.adaptTo(image);
             if (!image.settings().hugePages()) { // must come before the body has memory: existing huge pages would stay
                 HugePages.disable(process);
             }
-            ThreadRebuild.unregisterSequence(process, pid);
+
             HomeVdso bodyVdso = new HomeVdso(process, homeVdso, image.mappings());
             vdso = bodyVdso;
             MemoryLayout memory = new MemoryLayout(process, image, runs, missingFiles, bodyVdso);
@@ -220,10 +230,10 @@ public final class Body implements AutoCloseable {
                     new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image));
             completedAtNanos = System.nanoTime();
             int courier = courierTid(image);
-            threads.registerBarriers();
-            threads.create(Stream.concat(image.tids().stream(), Stream.of(courier))
-                    .filter(tid -> tid != pid)
-                    .toList());
+            ThreadRebuild.registerBarriers(process);
+            ThreadRebuild.create(
+                    process,
+                    Stream.concat(image.tids().stream(), Stream.of(courier)).toList());
             process.setCourier(courier);
             threads.restoreSignalActions();
             new BreakpointGuard(process).remove(image.signalActions());
@@ -232,7 +242,7 @@ public final class Body implements AutoCloseable {
             arrival = new ArrivalSettings(process, image);
             new ThreadTimers(process).rebuild(image);
             Notifications notifications = installFilter(hasMailbox, hooks.afterLocalCall());
-            missingUsage = carried.since(UsageReader.of(process));
+            missingUsage = carried.since(UsageReader.ofNewBody(process));
             if (UsageTable.fits(missingUsage)) {
                 hooks.add(missingUsage);
             }
@@ -366,7 +376,8 @@ public final class Body implements AutoCloseable {
 
     /** Returns what {@link #usage} counts, also for each thread. The body must have been captured. */
     public ProcessUsage usageOfThreads() {
-        return tracer.call(() -> UsageReader.of(process));
+        return tracer.call(() ->
+                Objects.requireNonNull(lastCapture, "the body is not captured").usage());
     }
 
     /**
@@ -403,6 +414,7 @@ public final class Body implements AutoCloseable {
                     return timeouts.getOrDefault(process.hostTid(tid), 0L);
                 }
             });
+            lastCapture = capture;
             List<ThreadImage> read = capture.readThreads();
             undo = capture.undoImage(read, 0, 0);
             process.threads().forEach(process::blockSignals);

@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.SignalDescriptors;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
@@ -36,6 +38,7 @@ import org.fulcrum.runtime.linux.trace.Ptrace;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.TraceeDescriptors.Pair;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessOutline;
 import org.fulcrum.runtime.platform.Vma;
 
 /**
@@ -70,6 +73,14 @@ public final class DeputyParking {
             int minDescriptor,
             Map<Integer, Long> signalMasks)
             implements AutoCloseable {
+        /** Returns the outline of the program, which has arrived on its host with this image. Thread-safe. */
+        public ProcessOutline outline(ProcessImage arrived) {
+            Set<Integer> tids = ProcFs.threads(mirrors.pid());
+            tids.remove(listenerTid);
+            return new ProcessOutline(
+                    arrived.scratchBase(), arrived.mappings(), PidNamespace.innerIds(mirrors.pid(), tids));
+        }
+
         /** Returns the runtime's descriptors in the deputy, each with the slot of the thread that uses it. */
         public Map<Integer, Integer> runtimeDescriptors() {
             Map<Integer, Integer> own = new TreeMap<>();
@@ -307,7 +318,11 @@ public final class DeputyParking {
         process.threads().forEach(process::blockSignals);
         endListener(process, deputy);
         process.threads().forEach(tid -> SignalRemoval.removeRuntimeSignals(process, tid));
-        deputy.runtimeDescriptors().keySet().forEach(process.descriptors()::close);
+        process.batch(
+                process.leader(),
+                deputy.runtimeDescriptors().keySet().stream()
+                        .map(fd -> Step.tolerant("close", Nr.CLOSE, fd))
+                        .toList());
         deputy.close();
         return process;
     }

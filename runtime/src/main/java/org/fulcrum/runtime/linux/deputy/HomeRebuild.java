@@ -72,7 +72,7 @@ final class HomeRebuild {
         ThreadRebuild threads = new ThreadRebuild(process, image);
         threads.restoreSignalActions();
         threads.restoreKernelState();
-        threads.registerBarriers();
+        ThreadRebuild.registerBarriers(process);
         new ThreadTimers(process).start(image);
         new SettingsCalls(process).apply(process.leader(), image.settings());
         return image;

@@ -29,6 +29,11 @@ public final class BodyFiles implements AutoCloseable {
         return fd >= 0;
     }
 
+    /** Returns whether the body may map a file. */
+    public synchronized boolean contains(String path) {
+        return descriptors.containsKey(path);
+    }
+
     /** Sends the descriptor of a file over a Unix socket. */
     public synchronized void send(String path, int socket) {
         Integer fd = descriptors.get(path);

@@ -18,7 +18,7 @@ public record FileLeases(Set<String> files) {
     private static final int ACCESS = 3;
     private static final int FILE = 5;
 
-    /** Returns the files that are leased now. */
+    /** Returns the files that are leased now. The kernel first waits for a grace period of RCU, about 10 ms. */
     public static FileLeases now() {
         try {
             return of(Files.readString(Path.of("/proc/locks")));

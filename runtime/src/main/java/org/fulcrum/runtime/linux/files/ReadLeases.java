@@ -79,13 +79,18 @@ public final class ReadLeases implements AutoCloseable {
         }
     }
 
+    /** Returns the exclusive leases that matter for {@link #acquire}. May take as long as {@link FileLeases#now}. */
+    public static FileLeases leasesOn(List<Vma> mappings) {
+        return mappings.stream().anyMatch(Vma::isReadOnlySharedFile) ? FileLeases.now() : new FileLeases(Set.of());
+    }
+
     /**
      * Takes leases on all files that a process has mapped shared and only reads. If one of them is open for writing,
      * releases the leases and throws {@link FileOpenForWriting}.
      */
-    public static ReadLeases acquire(int pid, List<Vma> mappings) throws FileOpenForWriting {
+    public static ReadLeases acquire(int pid, List<Vma> mappings, FileLeases others) throws FileOpenForWriting {
         ReadLeases files = new ReadLeases();
-        List<String> written = files.protect(pid, mappings, paths -> FileWriters.inProcess(pid, paths));
+        List<String> written = files.protect(pid, mappings, others, paths -> FileWriters.inProcess(pid, paths));
         if (!written.isEmpty()) {
             files.close();
             throw new FileOpenForWriting(written.getFirst());
@@ -99,14 +104,15 @@ public final class ReadLeases implements AutoCloseable {
      */
     public static List<String> writtenFiles(int pid, List<Vma> mappings) {
         try (ReadLeases files = new ReadLeases()) {
-            return files.protect(pid, mappings, FileWriters::onNode);
+            return files.protect(pid, mappings, leasesOn(mappings), FileWriters::onNode);
         }
     }
 
     /** Protects one more file. Returns false if the file is open for writing, or if 256 files are protected already. */
     public boolean add(int pid, Vma mapping) {
         return protectedFiles.size() < MAX_FILES
-                && protect(pid, List.of(mapping), FileWriters::onNode).isEmpty();
+                && protect(pid, List.of(mapping), FileLeases.now(), FileWriters::onNode)
+                        .isEmpty();
     }
 
     /** Releases the leases on all files that are not among the mappings. A lease would keep a deleted file's space. */
@@ -130,8 +136,8 @@ public final class ReadLeases implements AutoCloseable {
      *
      * @param findWritten returns the written files among those without a lease
      */
-    private List<String> protect(int pid, List<Vma> mappings, UnaryOperator<Set<String>> findWritten) {
-        FileLeases others = FileLeases.now();
+    private List<String> protect(
+            int pid, List<Vma> mappings, FileLeases others, UnaryOperator<Set<String>> findWritten) {
         Set<String> written = new TreeSet<>();
         Set<String> withoutLease = new HashSet<>();
         for (Vma v : mappings) {

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.inventory.Description.Holder;
+import org.fulcrum.runtime.linux.proc.MappingLines;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.platform.Vma;
@@ -83,7 +84,7 @@ final class Outsiders {
             writableByMappedFile = pids.stream()
                     .flatMap(pid -> ProcFs.text(pid, "maps").orElse("").lines())
                     .filter(line -> line.charAt(line.indexOf(' ') + "rwxs".length()) == 's')
-                    .map(ProcFs::parseMapping)
+                    .map(MappingLines::parse)
                     .collect(Collectors.toMap(v -> v.device() + " " + v.inode(), Vma::writable, Boolean::logicalOr));
         }
         Boolean writable = writableByMappedFile.get(mapping.device() + " " + mapping.inode());

@@ -40,6 +40,7 @@ import org.fulcrum.runtime.linux.inventory.ScratchListing;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.state.ThreadRebuild;
 import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.job.Container;
 import org.fulcrum.runtime.platform.job.FamilyPlan;
@@ -263,13 +264,13 @@ public final class NewFamily implements AutoCloseable {
     }
 
     /** Creates a thread of a process. In a container without own pids, only the keeper may choose the thread's id. */
-    void createThread(int pid, ThreadRebuild threads, int tid) {
+    void createThread(int pid, TracedProcess process, int tid) {
         if (containerOf(pid).map(NewFamily::hasOwnPids).orElse(true)) {
-            threads.create(List.of(tid));
+            ThreadRebuild.create(process, List.of(tid));
             return;
         }
         keeper.write(LAST_PID, Integer.toString(tid - 1));
-        threads.createWithNextId(tid);
+        ThreadRebuild.createWithNextId(process, tid);
         keeper.write(LAST_PID, Integer.toString(usedPids.last()));
     }
 

@@ -7,6 +7,7 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.memory.Adoption;
+import org.fulcrum.runtime.linux.memory.EarlyMappings;
 import org.fulcrum.runtime.linux.memory.FileViews;
 import org.fulcrum.runtime.linux.memory.HugePages;
 import org.fulcrum.runtime.linux.memory.MemoryLayout;
@@ -93,7 +94,9 @@ public final class NewMember implements AutoCloseable {
             }
             ThreadRebuild.unregisterSequence(process, process.leader());
             layout.createMappings(
-                    Optional.of(files.mappedFiles()), new FileViews(process, List.of(), List.of()), adoption);
+                    Optional.of(new EarlyMappings(process, files.mappedFiles())),
+                    new FileViews(process, List.of(), List.of()),
+                    adoption);
             image.mappings().stream().filter(Vma::systemV).forEach(v -> SegmentCalls.attach(process, v));
             process.forgetVdso();
         });
@@ -124,10 +127,10 @@ public final class NewMember implements AutoCloseable {
                 hooks.setRawLead(rawLeadNanos);
             }
             ThreadRebuild threads = new ThreadRebuild(process, image);
-            threads.registerBarriers();
+            ThreadRebuild.registerBarriers(process);
             image.tids().stream()
                     .filter(tid -> !process.has(tid))
-                    .forEach(tid -> family.createThread(member.pid(), threads, tid));
+                    .forEach(tid -> family.createThread(member.pid(), process, tid));
             threads.restoreSignalActions();
             BreakpointGuard guard = new BreakpointGuard(process);
             guard.remove(image.signalActions());

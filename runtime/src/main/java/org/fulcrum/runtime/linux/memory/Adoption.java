@@ -1,11 +1,14 @@
 package org.fulcrum.runtime.linux.memory;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.fulcrum.runtime.linux.pages.GuardPages;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.MemoryArea;
@@ -22,12 +25,17 @@ public record Adoption(List<Vma> mappings, List<Step> steps, long stagingEnd, Li
     /** The work of a process without staged memory. */
     public static final Adoption NONE = new Adoption(List.of(), List.of(), 0, List.of());
 
+    /** Like {@link #NONE}, for a deputy. Reads the flags of its mappings now, so that the pause does not have to. */
+    public static Adoption withoutPages(int pid) throws IOException {
+        return new Adoption(List.of(), List.of(), 0, GuardPages.splitMappings(pid, ProcFs.mappingsWithFlags(pid)));
+    }
+
     /**
      * Returns the mappings of the process without the staged memory. To report flags, the kernel would examine each
      * staged page. So the flags come from the time before the staging; a deputy does not change them.
      */
     List<Vma> ownMappings(TracedProcess process, boolean needsFlags) {
-        if (needsFlags && stagingEnd == 0) {
+        if (needsFlags && earlier.isEmpty()) {
             return process.mappingsWithFlags();
         }
         NavigableMap<Long, Vma> byEnd = new TreeMap<>();

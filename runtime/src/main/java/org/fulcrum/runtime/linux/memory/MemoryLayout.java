@@ -1,34 +1,20 @@
 package org.fulcrum.runtime.linux.memory;
 
-import static org.fulcrum.runtime.abi.MapFlags.MAP_ANONYMOUS;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_GROWSDOWN;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_NORESERVE;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_PRIVATE;
-import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED;
 import static org.fulcrum.runtime.abi.MapFlags.MLOCK_ONFAULT;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY_CLOEXEC;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR_CLOEXEC_NOFOLLOW;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_MM;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_MM_MAP;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.abi.ParasiteLayout;
-import org.fulcrum.runtime.linux.files.BodyFiles;
-import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.linux.trace.HomeVdso;
 import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.MappingDiff;
 import org.fulcrum.runtime.platform.PageRuns;
@@ -44,10 +30,6 @@ import org.fulcrum.runtime.platform.VmaFlag;
  */
 public final class MemoryLayout {
     private static final int MM_MAP_BYTES = 104;
-    private static final int STEPS_PER_BATCH = 2000;
-
-    /** Max number of descriptors that wait in a socket. With about 270, the sender would block. */
-    private static final int FILES_PER_BATCH = 64;
 
     private final TracedProcess process;
     private final ProcessImage image;
@@ -58,9 +40,6 @@ public final class MemoryLayout {
     private List<ProtectionOverrides.ProtectedRange> protectedRanges = List.of();
     private List<Vma> earlierMappings = List.of();
     private SealedPages sealed;
-
-    /** The files of a new body, and the sockets over which the body receives them. */
-    private record FileSupply(BodyFiles files, TraceeDescriptors.Pair channel) {}
 
     public MemoryLayout(
             TracedProcess process, ProcessImage image, PageRuns runs, List<Vma> missingFiles, HomeVdso vdso) {
@@ -76,13 +55,13 @@ public final class MemoryLayout {
     /**
      * Removes the mappings that are not in the image, and creates the missing mappings of the image.
      *
-     * @param bodyFiles files for a new, empty process, whose own mappings must all be removed; empty for a process at
-     *     home, which has its files
+     * @param early the files of a new body, whose other mappings must all be removed; empty for a process at home,
+     *     which has its files
      * @param views makes the mappings of files at home
      * @param adoption gives the process the pages that have arrived before the pause
      */
-    public void createMappings(Optional<BodyFiles> bodyFiles, FileViews views, Adoption adoption) {
-        boolean isNewVessel = bodyFiles.isPresent();
+    public void createMappings(Optional<EarlyMappings> early, FileViews views, Adoption adoption) {
+        boolean isNewVessel = early.isPresent();
         // Without its seals, the program could change mappings that its deputy can never change.
         if (isNewVessel && !sealedMappings().isEmpty() && !KernelFeatures.has(KernelFeature.MSEAL)) {
             throw new IllegalStateException(
@@ -99,8 +78,9 @@ public final class MemoryLayout {
                 .map(v -> missing.contains(v) ? v.asMemory() : v)
                 .toList();
         if (isNewVessel) {
-            unmap(MappingDiff.plan(existing, List.of()));
-            existing = List.of();
+            List<Vma> kept = early.get().matching(wanted);
+            MappingBatch.unmap(process, MappingDiff.plan(existing, kept));
+            existing = kept;
         }
         // The mappings of a new process had to be removed first, because mremap silently overwrites mappings at its
         // target address.
@@ -121,15 +101,8 @@ public final class MemoryLayout {
                 .filter(v -> v.fileBacked() && !v.mailbox())
                 .toList());
         process.batch(process.leader(), adoption.steps());
-        unmap(plan);
-        Optional<FileSupply> supply = bodyFiles.map(
-                files -> new FileSupply(files, process.descriptors().channel()));
-        try {
-            map(plan, new Batch(supply, views));
-        } finally {
-            supply.ifPresent(s -> Descriptors.close(s.channel().runtimeFd()));
-        }
-        supply.ifPresent(s -> process.descriptors().close(s.channel().processFd()));
+        MappingBatch.unmap(process, plan);
+        MappingBatch.map(process, plan, early.map(EarlyMappings::files), views);
         objects.forEach(new SharedObjects(process, image.openMemory(), !isNewVessel)::map);
         copied.forEach(copies::create); // after the objects, which need certain descriptor numbers
         makeWritable(wanted);
@@ -170,142 +143,6 @@ public final class MemoryLayout {
 
     private static Step protect(ProtectionOverrides.ProtectedRange o, int protection) {
         return Step.of("mprotect", Nr.MPROTECT, o.start(), o.length(), protection);
-    }
-
-    private void unmap(List<MappingDiff.Step> plan) {
-        List<Step> steps = new ArrayList<>();
-        for (MappingDiff.Step s : plan) {
-            if (s.action() == MappingDiff.Action.UNMAP) {
-                steps.add(Step.of(
-                        "munmap", Nr.MUNMAP, s.range().start(), s.range().length()));
-            }
-        }
-        process.batch(process.leader(), steps);
-    }
-
-    private void map(List<MappingDiff.Step> plan, Batch batch) {
-        for (MappingDiff.Step s : plan) {
-            switch (s.action()) {
-                case UNMAP -> {}
-                case KEEP -> batch.keep(s);
-                case MAP -> batch.map(s.range());
-            }
-        }
-        batch.flush();
-    }
-
-    /** Collects steps, and executes them when there is no space for more steps or files. */
-    private final class Batch {
-        private final List<Step> steps = new ArrayList<>();
-        private final Optional<FileSupply> supply;
-        private final Map<Integer, Vma> checks = new HashMap<>();
-        private final FileViews views;
-        private int sentFiles;
-
-        Batch(Optional<FileSupply> supply, FileViews views) {
-            this.views = views;
-            this.supply = supply;
-        }
-
-        void keep(MappingDiff.Step s) {
-            int protection = s.range().protection();
-            if (s.currentProtection() != protection) {
-                steps.add(Step.of(
-                        "mprotect", Nr.MPROTECT, s.range().start(), s.range().length(), protection));
-            }
-            steps.addAll(MappingAdvice.steps(s.range(), s.currentFlags()));
-            flushIfFull();
-        }
-
-        void map(Vma v) {
-            int protection = v.protection();
-            if (supply.isPresent() && (v.mailbox() || v.fileBacked())) {
-                mapReceivedFile(v, supply.get());
-            } else if (v.mailbox()) {
-                flush();
-                mapOpenedFile(v, O_RDWR_CLOEXEC_NOFOLLOW, MAP_SHARED | MAP_NORESERVE);
-            } else if (v.fileBacked()) {
-                flush();
-                if (!views.map(v)) {
-                    mapOpenedFile(v, O_RDONLY_CLOEXEC, v.shared() ? MAP_SHARED : MAP_PRIVATE);
-                }
-            } else {
-                int flags = (v.shared() ? MAP_SHARED : MAP_PRIVATE) | MAP_ANONYMOUS | MAP_FIXED | MAP_NORESERVE;
-                if (v.stack()) {
-                    flags |= MAP_GROWSDOWN;
-                }
-                checks.put(steps.size(), v);
-                steps.add(Step.of("mapping memory", Nr.MMAP, v.start(), v.length(), protection, flags, -1, 0));
-            }
-            steps.addAll(MappingAdvice.steps(v, 0)); // before the pages arrive, so that they get the requested size
-            flushIfFull();
-        }
-
-        /** Maps a file in a new vessel. Its only descriptor is the channel with number 1, so the file gets number 0. */
-        private void mapReceivedFile(Vma v, FileSupply from) {
-            from.files().send(v.filePath(), from.channel().runtimeFd());
-            sentFiles++;
-            steps.add(
-                    Step.of("receiving " + v.path(), Nr.RECVMSG, from.channel().processFd(), messageAddress(), 0));
-            int flags = (v.shared() ? MAP_SHARED : MAP_PRIVATE) | MAP_FIXED | (v.mailbox() ? MAP_NORESERVE : 0);
-            checks.put(steps.size(), v);
-            steps.add(Step.of(
-                    "mapping " + v.path(), Nr.MMAP, v.start(), v.length(), v.protection(), flags, 0, v.offset()));
-            steps.add(Step.of("close", Nr.CLOSE, 0));
-        }
-
-        /**
-         * Maps a file in a process that has open descriptors. The file's descriptor is known only after opening it, so
-         * this takes one step after the other.
-         */
-        private void mapOpenedFile(Vma v, int openFlags, int mapFlags) {
-            Injection.Payload name = process.injection().new Payload();
-            long at = name.add((v.filePath() + "\0").getBytes(java.nio.charset.StandardCharsets.ISO_8859_1));
-            name.write();
-            int leader = process.leader();
-            long fd = process.callOrThrow(leader, "opening " + v.path(), Nr.OPENAT, -100, at, openFlags, 0);
-            long mapped = process.callOrThrow(
-                    leader,
-                    "mapping " + v.path(),
-                    Nr.MMAP,
-                    v.start(),
-                    v.length(),
-                    v.protection(),
-                    mapFlags | MAP_FIXED,
-                    fd,
-                    v.offset());
-            if (mapped != v.start()) {
-                throw new IllegalStateException(
-                        "mapping " + v + ": the kernel used address 0x" + Long.toHexString(mapped));
-            }
-            process.callOrThrow(leader, "close", Nr.CLOSE, fd);
-        }
-
-        private long messageAddress() {
-            return process.injection().scratch() + ParasiteLayout.PAYLOAD_AREA;
-        }
-
-        private void flushIfFull() {
-            if (steps.size() >= STEPS_PER_BATCH || sentFiles >= FILES_PER_BATCH) {
-                flush();
-            }
-        }
-
-        void flush() {
-            if (sentFiles > 0) {
-                process.memory().write(process.pid(), messageAddress(), Descriptors.message(messageAddress(), -1));
-            }
-            long[] results = process.batch(process.leader(), steps);
-            checks.forEach((i, v) -> {
-                if (results[i] != v.start()) {
-                    throw new IllegalStateException(
-                            "mapping " + v + ": the kernel used address 0x" + Long.toHexString(results[i]));
-                }
-            });
-            steps.clear();
-            checks.clear();
-            sentFiles = 0;
-        }
     }
 
     /**

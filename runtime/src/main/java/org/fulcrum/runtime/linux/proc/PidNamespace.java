@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux.proc;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
@@ -25,6 +26,13 @@ public final class PidNamespace {
     /** Returns the id that the program sees for a thread. Returns {@code localTid} if the thread has ended. */
     public static int innerId(int localTid) {
         return Integer.parseInt(ids(localTid).getLast());
+    }
+
+    /** Returns the ids that some threads of a process have in its own namespace. */
+    public static List<Integer> innerIds(int pid, Collection<Integer> localTids) {
+        return isNested(pid)
+                ? localTids.stream().map(PidNamespace::innerId).distinct().toList()
+                : List.copyOf(localTids);
     }
 
     /** Returns the id on this node of the thread that a program knows as {@code tid}; 0 if there is none. */

@@ -66,7 +66,8 @@ public final class PinnedPages {
 
     private static long processorNanos(int tid) {
         return ProcFs.text(tid, "schedstat")
-                .map(text -> Long.parseLong(text.split(" ", 2)[0]))
+                .flatMap(KernelText::schedstat)
+                .map(ThreadTimes.Times::ranNanos)
                 .orElse(0L);
     }
 }

@@ -32,15 +32,10 @@ public final class ProcFs {
     /** Mark of kernel threads in the flags field of /proc/PID/stat (linux/sched.h). */
     private static final long PF_KTHREAD = 0x0020_0000;
 
-    private static final String PROTECTION_KEY = "ProtectionKey:";
-    private static final String FLAGS = "VmFlags:";
-
     /**
      * Beginning of the name of a file in memory that is a copy of a home node's file. The path of that file follows.
      */
     public static final String COPY_NAME = "fulcrum-copy:";
-
-    private static final String COPY_PATH = "/memfd:" + COPY_NAME;
 
     private ProcFs() {}
 
@@ -50,6 +45,10 @@ public final class ProcFs {
 
     /** Returns a file of /proc/PID as text, one character per byte. Empty if the process has ended. */
     public static Optional<String> text(int pid, String name) {
+        byte[] small = KernelFiles.bytes(path(pid, name));
+        if (small.length > 0 && small.length < KernelFiles.MAX_BYTES) {
+            return Optional.of(new String(small, StandardCharsets.ISO_8859_1));
+        }
         try {
             return Optional.of(Files.readString(path(pid, name), StandardCharsets.ISO_8859_1));
         } catch (IOException gone) {
@@ -101,11 +100,7 @@ public final class ProcFs {
 
     /** Returns the mappings of a process, sorted by address. */
     public static List<Vma> mappings(int pid) throws IOException {
-        List<Vma> mappings = new ArrayList<>();
-        for (String line : Files.readAllLines(path(pid, "maps"), StandardCharsets.ISO_8859_1)) {
-            mappings.add(parseMapping(line));
-        }
-        return mappings;
+        return MappingLines.read(path(pid, "maps"));
     }
 
     /** Returns the mapping that contains an address. Reads only the lines up to this mapping. */
@@ -113,7 +108,7 @@ public final class ProcFs {
         try (BufferedReader lines = Files.newBufferedReader(path(pid, "maps"), StandardCharsets.ISO_8859_1)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (Long.parseUnsignedLong(line, line.indexOf('-') + 1, line.indexOf(' '), 16) > address) {
-                    return Optional.of(parseMapping(line)).filter(v -> v.start() <= address);
+                    return Optional.of(MappingLines.parse(line)).filter(v -> v.start() <= address);
                 }
             }
         }
@@ -125,52 +120,7 @@ public final class ProcFs {
      * (smaps). That takes about 1 % of the time needed to send those pages.
      */
     public static List<Vma> mappingsWithFlags(int pid) throws IOException {
-        List<Vma> mappings = new ArrayList<>();
-        boolean hasOwnPages = false;
-        try (BufferedReader lines = Files.newBufferedReader(path(pid, "smaps"), StandardCharsets.ISO_8859_1)) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                if (line.startsWith(FLAGS)) {
-                    Vma v = mappings.getLast(); // the flags are the last line of a mapping
-                    int unchanged = v.fileBacked() && !v.shared() && !hasOwnPages ? VmaFlag.UNCHANGED.bit() : 0;
-                    int flags = v.flags() | unchanged | VmaFlag.bits(line.substring(FLAGS.length()));
-                    mappings.set(mappings.size() - 1, v.withFlags(flags));
-                    hasOwnPages = false;
-                } else if (line.startsWith("Anonymous:") || line.startsWith("Swap:")) {
-                    hasOwnPages |= !line.endsWith(" 0 kB");
-                } else if (line.startsWith(PROTECTION_KEY)) {
-                    int key = Integer.parseInt(
-                            line.substring(PROTECTION_KEY.length()).strip());
-                    mappings.set(mappings.size() - 1, mappings.getLast().withProtectionKey(key));
-                } else if (Character.digit(line.charAt(0), 16) >= 0 && !Character.isUpperCase(line.charAt(0))) {
-                    mappings.add(parseMapping(line)); // lines that describe a mapping begin with a capital letter
-                }
-            }
-        }
-        return mappings;
-    }
-
-    /** Parses a line of /proc/PID/maps. */
-    public static Vma parseMapping(String line) {
-        String[] words = line.split(" ", 6); // a single character needs no regular expression
-        int dash = words[0].indexOf('-');
-        String access = words[1];
-        int protection = (access.charAt(0) == 'r' ? Vma.READ : 0)
-                | (access.charAt(1) == 'w' ? Vma.WRITE : 0)
-                | (access.charAt(2) == 'x' ? Vma.EXEC : 0);
-        return new Vma(
-                Long.parseUnsignedLong(words[0].substring(0, dash), 16),
-                Long.parseUnsignedLong(words[0].substring(dash + 1), 16),
-                protection,
-                access.charAt(3) == 's',
-                Long.parseUnsignedLong(words[2], 16),
-                words[3],
-                Long.parseUnsignedLong(words[4]),
-                words.length > 5 ? originalPath(words[5].stripLeading()) : "");
-    }
-
-    /** Gives a copy the path of its original. Moves then treat the copy like a file that was deleted on the host. */
-    private static String originalPath(String path) {
-        return path.startsWith(COPY_PATH) ? path.substring(COPY_PATH.length()) : path;
+        return MappingLines.read(path(pid, "smaps"));
     }
 
     /** Returns the thread ids of a process, ascending. Empty if the process has ended. */

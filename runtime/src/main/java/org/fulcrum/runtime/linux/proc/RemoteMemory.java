@@ -121,6 +121,9 @@ public final class RemoteMemory {
     }
 
     private long copyVectors(int nr, int pid) {
+        if (nr == Nr.PROCESS_VM_READV) {
+            return Kernel.call(nr, pid, vectors.address(), 1, vectors.at(16), 1, 0);
+        }
         Lock lock = RuntimeWrites.lockOf(pid);
         lock.lock();
         try {

@@ -43,9 +43,11 @@ public final class Scheduling {
         byte[] attributes = Kernel.failed(result) ? new byte[0] : memory.get(0, ATTRIBUTES_BYTES);
         byte[] processors = processors(tid, memory);
         boolean unrestricted = Arrays.equals(processors, processors(0, memory));
-        long slack =
-                ProcFs.text(tid, SLACK).map(String::strip).map(Long::valueOf).orElse(0L);
-        return new ThreadScheduling(attributes, unrestricted ? new byte[0] : processors, slack);
+        return new ThreadScheduling(attributes, unrestricted ? new byte[0] : processors, slack(tid));
+    }
+
+    private static long slack(int tid) {
+        return ProcFs.text(tid, SLACK).map(String::strip).map(Long::valueOf).orElse(0L);
     }
 
     /** Returns a view of a struct sched_attr. */
@@ -102,7 +104,7 @@ public final class Scheduling {
             memory.put(0, manners.processorMask(), 0, bytes);
             Kernel.call(Nr.SCHED_SETAFFINITY, tid, bytes, memory.address());
         }
-        if (manners.timerSlackNanos() > 0) {
+        if (manners.timerSlackNanos() > 0 && manners.timerSlackNanos() != slack(tid)) {
             setSlack(tid, manners.timerSlackNanos());
         }
     }

@@ -87,8 +87,12 @@ public final class SleepTimes {
 
     private int processor(int tid) {
         String text = ProcFs.text(pid, "task/" + tid + "/stat").orElse("");
-        String[] fields = text.substring(text.lastIndexOf(')') + 1).strip().split(" ");
-        return fields.length > PROCESSOR_FIELD ? Integer.parseInt(fields[PROCESSOR_FIELD]) : -1;
+        int at = text.lastIndexOf(')') + 1;
+        for (int field = 0; field < PROCESSOR_FIELD && at > 0; field++) {
+            at = text.indexOf(' ', at + 1);
+        }
+        int end = at > 0 ? text.indexOf(' ', at + 1) : -1;
+        return end > 0 ? Integer.parseInt(text, at + 1, end, 10) : -1;
     }
 
     /**
@@ -163,10 +167,6 @@ public final class SleepTimes {
 
     /** Returns a value in the text of a sched file. Empty if there is no such value. */
     static Optional<Double> value(String text, String key) {
-        return text.lines()
-                .filter(l -> l.startsWith(key))
-                .map(l -> l.substring(l.indexOf(':') + 1).strip())
-                .map(Double::valueOf)
-                .findFirst();
+        return KernelText.value(text, key).map(rest -> Double.valueOf(rest.substring(rest.indexOf(':') + 1)));
     }
 }

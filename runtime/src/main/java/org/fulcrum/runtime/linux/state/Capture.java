@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +30,8 @@ import org.fulcrum.runtime.linux.trace.StoppedCalls;
 import org.fulcrum.runtime.linux.trace.ThreadBatches;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessUsage;
+import org.fulcrum.runtime.platform.ResourceUsage;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.Vma;
 
@@ -50,6 +53,7 @@ public final class Capture {
     private final TracedProcess process;
     private final ContinuedCalls continuedCalls;
     private final InterruptedWaits timedWaits;
+    private final Map<Integer, ResourceUsage> threadUsage = new HashMap<>();
     private long readAtNanos;
 
     /** Answers questions about interrupted calls. The answers come from the node where the calls' files are open. */
@@ -338,14 +342,26 @@ public final class Capture {
                 threads.stream()
                         .map(t -> new ThreadBatches.Task(
                                 t.tid(),
-                                new byte[THREAD_ANSWER_BYTES],
-                                at -> List.of(
-                                        Step.of("PR_GET_TID_ADDRESS", Nr.PRCTL, PR_GET_TID_ADDRESS, at),
-                                        Step.of("sigaltstack", Nr.SIGALTSTACK, 0, at + 8))))
+                                new byte[THREAD_ANSWER_BYTES + UsageReader.ANSWER_BYTES],
+                                Capture::threadSteps))
                         .toList());
+        answers.forEach(
+                (tid, answer) -> threadUsage.put(tid, UsageReader.readAnswer(answer.position(THREAD_ANSWER_BYTES))));
         return threads.stream()
                 .map(t -> completeThread(t, Objects.requireNonNull(answers.get(t.tid()))))
                 .toList();
+    }
+
+    private static List<Step> threadSteps(long at) {
+        List<Step> steps = new ArrayList<>(UsageReader.threadSteps(at + THREAD_ANSWER_BYTES));
+        steps.add(Step.of("PR_GET_TID_ADDRESS", Nr.PRCTL, PR_GET_TID_ADDRESS, at));
+        steps.add(Step.of("sigaltstack", Nr.SIGALTSTACK, 0, at + 8));
+        return steps;
+    }
+
+    /** Returns the resources that the process has used on this node. Must follow {@link #complete}. */
+    public ProcessUsage usage() {
+        return new ProcessUsage(UsageReader.total(process, process.leader()), threadUsage);
     }
 
     private ThreadImage completeThread(ThreadImage t, ByteBuffer answer) {

@@ -12,6 +12,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.fulcrum.runtime.abi.Nr;
@@ -51,8 +52,9 @@ public final class ThreadRebuild {
         this.image = image;
     }
 
-    /** Creates threads with the ids that they have at home. The threads stay stopped. */
-    public void create(List<Integer> tids) {
+    /** Creates the missing threads, with the ids that they have at home. The threads stay stopped. */
+    public static void create(TracedProcess process, Collection<Integer> wanted) {
+        List<Integer> tids = wanted.stream().filter(tid -> !process.has(tid)).toList();
         for (int from = 0; from < tids.size(); from += THREADS_PER_BATCH) {
             List<Integer> group = tids.subList(from, Math.min(tids.size(), from + THREADS_PER_BATCH));
             Injection.Payload payload = process.injection().new Payload();
@@ -79,7 +81,7 @@ public final class ThreadRebuild {
     }
 
     /** Like {@link #create}, if {@code tid} is the next id of the PID namespace. */
-    public void createWithNextId(int tid) {
+    public static void createWithNextId(TracedProcess process, int tid) {
         process.add(tid, createThread(process));
         if (PidNamespace.innerId(process.hostTid(tid)) != tid) {
             throw new IllegalStateException("thread " + tid + " has got another id");
@@ -103,7 +105,7 @@ public final class ThreadRebuild {
 
     private static int createThread(TracedProcess process, int creator, String action, long args) {
         process.callOrThrow(creator, action, Nr.CLONE3, args, CLONE_ARGS_BYTES);
-        return awaitFirstStop(process, process.injection().newTid());
+        return awaitFirstStop(process, process.injection().newTids().getLast());
     }
 
     private static int awaitFirstStop(TracedProcess process, int hostTid) {
@@ -178,7 +180,7 @@ public final class ThreadRebuild {
      * Registers the process for membarrier(2). Should come before its second thread is created. With several threads,
      * each new registration waits for a grace period of RCU, about 10 ms (kernel/sched/membarrier.c).
      */
-    public void registerBarriers() {
+    public static void registerBarriers(TracedProcess process) {
         process.batch(
                 process.leader(),
                 BARRIERS.stream()

@@ -32,6 +32,10 @@ public final class UsageReader {
     private static final int CLOCK_SHIFT = 3;
     private static final int CLOCK_THREAD = 3;
     private static final int TIMESPEC_BYTES = 16;
+
+    /** Size of the answer of {@link #threadSteps}. */
+    static final int ANSWER_BYTES = TIMESPEC_BYTES + ResourceUsage.RUSAGE_BYTES;
+
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final long TICK_MICROS = 1_000_000 / ProcFs.TICKS_PER_SECOND;
 
@@ -61,12 +65,18 @@ public final class UsageReader {
      * memory that the runtime maps for injected calls. Must run on the tracer thread of the process.
      */
     public static ProcessUsage of(TracedProcess process) {
+        return of(process, process.threads());
+    }
+
+    /** Like {@link #of}, but asks only the first thread. The others have run for a few microseconds. */
+    public static ProcessUsage ofNewBody(TracedProcess process) {
+        return of(process, List.of(process.leader()));
+    }
+
+    private static ProcessUsage of(TracedProcess process, List<Integer> tids) {
         Map<Integer, ResourceUsage> threads = new HashMap<>();
-        ThreadBatches.run(
-                        process,
-                        process.threads().stream().map(UsageReader::question).toList())
-                .forEach((tid, fields) -> threads.put(
-                        tid, ResourceUsage.read(fields.getLong() * SECOND_NANOS + fields.getLong(), fields)));
+        ThreadBatches.run(process, tids.stream().map(UsageReader::question).toList())
+                .forEach((tid, answer) -> threads.put(tid, readAnswer(answer)));
         return new ProcessUsage(total(process, process.leader()), threads);
     }
 
@@ -84,12 +94,19 @@ public final class UsageReader {
     }
 
     private static ThreadBatches.Task question(int tid) {
-        return new ThreadBatches.Task(
-                tid,
-                new byte[TIMESPEC_BYTES + ResourceUsage.RUSAGE_BYTES],
-                at -> List.of(
-                        Step.of("getrusage", Nr.GETRUSAGE, RUSAGE_THREAD, at + TIMESPEC_BYTES),
-                        Step.of("clock_gettime", Nr.CLOCK_GETTIME, CLOCK_THREAD, at)));
+        return new ThreadBatches.Task(tid, new byte[ANSWER_BYTES], UsageReader::threadSteps);
+    }
+
+    /** Returns the steps with which a thread writes its usage to an address. */
+    static List<Step> threadSteps(long at) {
+        return List.of(
+                Step.of("getrusage", Nr.GETRUSAGE, RUSAGE_THREAD, at + TIMESPEC_BYTES),
+                Step.of("clock_gettime", Nr.CLOCK_GETTIME, CLOCK_THREAD, at));
+    }
+
+    /** Reads what {@link #threadSteps} has written, from the position of a buffer. */
+    static ResourceUsage readAnswer(ByteBuffer answer) {
+        return ResourceUsage.read(answer.getLong() * SECOND_NANOS + answer.getLong(), answer);
     }
 
     private static ByteBuffer readResult(TracedProcess process, long at, int bytes) {

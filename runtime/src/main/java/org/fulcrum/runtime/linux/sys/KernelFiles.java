@@ -13,7 +13,9 @@ import org.fulcrum.runtime.abi.Nr;
  * system calls: open, read, read the end, close. Thread-safe.
  */
 public final class KernelFiles {
-    private static final int MAX_BYTES = 64 * 1024;
+    /** Size at which a file is truncated. */
+    public static final int MAX_BYTES = 64 * 1024;
+
     private static final int FIRST_BYTES = 4096;
 
     /** Max length of a path in bytes, including the zero at its end (PATH_MAX). */

@@ -46,7 +46,7 @@ public final class Injection {
     private final int pid;
     private long injectionPoint;
     private long scratch;
-    private int newTid;
+
     private final List<Integer> newTids = new ArrayList<>();
 
     /**
@@ -84,12 +84,10 @@ public final class Injection {
         return scratch;
     }
 
-    /** Returns the tid of the thread or process that the last clone created, in the tracer's PID namespace. */
-    public int newTid() {
-        return newTid;
-    }
-
-    /** Like {@link #newTid}, for all clones of the last batch. */
+    /**
+     * Returns the ids of the threads or processes that the last call or batch has created, in the tracer's PID
+     * namespace.
+     */
     public List<Integer> newTids() {
         return List.copyOf(newTids);
     }
@@ -126,6 +124,7 @@ public final class Injection {
      */
     public long call(int tid, Registers base, int nr, long... arguments) {
         startCall(tid, base, nr, arguments);
+        newTids.clear();
         boolean entered = false;
         while (true) {
             Kernel.check(ptrace.resumeToSyscall(tid), "running a system call in thread " + tid);
@@ -134,7 +133,7 @@ public final class Injection {
                 throw new TraceeEnded(status);
             }
             if (isNewThread(status)) {
-                newTid = (int) ptrace.eventMessage(tid);
+                newTids.add((int) ptrace.eventMessage(tid));
             } else if (status.syscallStop()) {
                 long result = entered ? ptrace.registers(tid).rax() : 0;
                 if (entered && !Errno.isRestart(result)) {
@@ -234,8 +233,7 @@ public final class Injection {
                 throw new TraceeEnded(status);
             }
             if (isNewThread(status)) {
-                newTid = (int) ptrace.eventMessage(tid);
-                newTids.add(newTid);
+                newTids.add((int) ptrace.eventMessage(tid));
             } else if (status.event() == 0 && status.signal() == SIGTRAP && isBreakpoint(tid)) {
                 return;
             }

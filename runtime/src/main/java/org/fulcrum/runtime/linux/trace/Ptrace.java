@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux.trace;
 
 import static org.fulcrum.runtime.linux.sys.Kernel.check;
 
+import java.nio.LongBuffer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.linux.proc.WaitStatus;
@@ -9,6 +10,7 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.sys.Processor;
 import org.fulcrum.runtime.linux.sys.SignalInfo;
+import org.fulcrum.runtime.linux.sys.SpinBudget;
 
 /**
  * Makes ptrace(2) requests for threads that the calling thread traces. Each tracer thread needs its own instance,
@@ -52,8 +54,10 @@ public final class Ptrace {
     private static final int XSTATE_MAX_BYTES = 32 << 10;
 
     private final NativeMemory buffer = new NativeMemory(XSTATE_MAX_BYTES);
+    private final LongBuffer words = buffer.buffer().asLongBuffer();
     private final NativeMemory ioVector = new NativeMemory(64);
     private final NativeMemory status = new NativeMemory(64);
+    private final SpinBudget spin = new SpinBudget();
 
     private static long request(int request, int tid, long address, long data) {
         return Kernel.call(Nr.PTRACE, request, tid, address, data);
@@ -98,16 +102,14 @@ public final class Ptrace {
     public Registers registers(int tid) {
         check(request(GETREGS, tid, 0, buffer.address()), "PTRACE_GETREGS of " + tid);
         long[] values = new long[Registers.COUNT];
-        for (int i = 0; i < values.length; i++) {
-            values[i] = buffer.getLong(8L * i);
-        }
+        words.get(0, values);
         return new Registers(values);
     }
 
     /** Writes the general registers of a thread. */
     public void setRegisters(int tid, Registers registers) {
         for (int i = 0; i < Registers.COUNT; i++) {
-            buffer.putLong(8L * i, registers.get(i));
+            words.put(i, registers.get(i));
         }
         check(request(SETREGS, tid, 0, buffer.address()), "PTRACE_SETREGS of " + tid);
     }
@@ -199,10 +201,27 @@ public final class Ptrace {
 
     /** Waits until a thread stops or ends. */
     public WaitStatus await(int tid) {
-        WaitStatus next = waitFor(tid, 0);
+        WaitStatus next = pollBriefly(tid);
         if (next.stopped() && next.event() == WaitStatus.EVENT_EXEC) {
             throw DeputyGuard.kill(tid); // the runtime's code never does this, so the owner has changed the code
         }
+        return next;
+    }
+
+    /** Most stops follow within microseconds, and waking this thread would take longer. */
+    private WaitStatus pollBriefly(int tid) {
+        long beginNanos = System.nanoTime();
+        WaitStatus next = null;
+        if (spin.shouldSpin()) {
+            spin.begin();
+            do {
+                next = poll(tid);
+            } while (next.tid() == 0 && spin.shouldPollAgain());
+        }
+        if (next == null || next.tid() == 0) {
+            next = waitFor(tid, 0);
+        }
+        spin.adjust(System.nanoTime() - beginNanos);
         return next;
     }
 

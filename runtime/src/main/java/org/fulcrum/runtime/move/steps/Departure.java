@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.deputy.DeputyMemory;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
+import org.fulcrum.runtime.linux.files.FileLeases;
 import org.fulcrum.runtime.linux.files.ReadLeases;
 import org.fulcrum.runtime.linux.proc.DescriptorTable;
 import org.fulcrum.runtime.linux.sys.KernelException;
@@ -33,6 +35,9 @@ final class Departure implements MoveCommit {
     private final List<Vma> unfreed = new ArrayList<>();
     private @Nullable Deputy deputy;
 
+    /** The exclusive leases on this node, which are read while the image and the pages travel. */
+    private CompletableFuture<FileLeases> leases = new CompletableFuture<>();
+
     Departure(ManagedProcess process, HomeSource source, NewBody body, MoveContext context) {
         this.process = process;
         this.source = source;
@@ -51,12 +56,9 @@ final class Departure implements MoveCommit {
      */
     @Override
     public void examine(ProcessImage image) throws MoveFailed {
-        try {
-            process.preventWrites(ReadLeases.acquire(process.pid(), image.mappings()));
-        } catch (ReadLeases.FileOpenForWriting e) {
-            Reason written = Preflight.writtenFileBlocker(e);
-            throw new MoveFailed(written.code(), written.text());
-        }
+        leases = CompletableFuture.supplyAsync(
+                () -> ReadLeases.leasesOn(image.mappings()),
+                task -> Thread.ofVirtual().start(task));
         Optional<Reason> blocker = Preflight.firstMappingBlocker(process.pid(), image.mappings());
         if (blocker.isPresent()) {
             throw new MoveFailed(blocker.get().code(), blocker.get().text());
@@ -65,10 +67,20 @@ final class Departure implements MoveCommit {
 
     @Override
     public void start(ProcessImage image) throws MoveFailed {
+        preventWrites(image);
         DescriptorTable descriptors = source.frozen().descriptors();
         checkDescriptors(descriptors);
         process.settingsWatch().expectDeparted(image); // must precede run(), which reads the limits for the host
         body.run(descriptors.signalfdMask());
+    }
+
+    private void preventWrites(ProcessImage image) throws MoveFailed {
+        try {
+            process.preventWrites(ReadLeases.acquire(process.pid(), image.mappings(), leases.join()));
+        } catch (ReadLeases.FileOpenForWriting e) {
+            Reason written = Preflight.writtenFileBlocker(e);
+            throw new MoveFailed(written.code(), written.text());
+        }
     }
 
     /**

@@ -46,6 +46,7 @@ final class DeputyTarget implements MoveTarget, PrecopyReceiver.Target {
     private @Nullable String pagesToken;
     private @Nullable HomeProcess stopped;
     private @Nullable PrecopyReceiver precopy;
+    private Adoption unstaged = Adoption.NONE;
 
     private final MemoryPromises.Promise promise;
     /** Makes the deputy serve its body again. Null while only a takeover from the journal can do this. */
@@ -100,6 +101,15 @@ final class DeputyTarget implements MoveTarget, PrecopyReceiver.Target {
         return new StagedMemory(process.pid(), listener::call, listener.openMemory());
     }
 
+    @Override
+    public void anticipate() throws MoveFailed {
+        try {
+            unstaged = Adoption.withoutPages(process.pid());
+        } catch (IOException e) {
+            throw new MoveFailed("ended", "process " + process.pid() + " has ended", true);
+        }
+    }
+
     /** A program may always come home. */
     @Override
     public void admit(long bytes) {
@@ -143,7 +153,11 @@ final class DeputyTarget implements MoveTarget, PrecopyReceiver.Target {
     public void receivePages(CapturedProcess captured) throws MoveFailed {
         try {
             Adoption adoption = precopy == null ? Adoption.NONE : precopy.adopt(0, captured);
-            stopped().layOut(localImage(captured.image()), captured.pageRuns(), adoption);
+            stopped()
+                    .layOut(
+                            localImage(captured.image()),
+                            captured.pageRuns(),
+                            adoption.equals(Adoption.NONE) ? unstaged : adoption);
             try (FrameStream pages = pagesStream.get(HostLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
                 PageRound.Headers headers = () -> away.link().frames().pageRound(pages.socket(), captured.pageRuns());
                 stopped().receive(pages.socket(), headers, progress::bytesDone);

@@ -65,6 +65,7 @@ public final class Move {
         target.connect();
         passed(MoveStep.CONNECT);
         MoveTarget.Preparation preparation = target.prepare();
+        target.anticipate();
         passed(MoveStep.PREPARE);
         return preparation;
     }
@@ -74,6 +75,7 @@ public final class Move {
         passed(MoveStep.CONNECT_PAGES);
 
         source.copyWhileRunning(preparation.pages());
+
         TargetFiles files = progress.hasRounds() ? target.unchanged(preparation.files()) : preparation.files();
         progress.phase(MovePhase.FREEZE);
         progress.programFrozen();

@@ -75,9 +75,16 @@ public final class MoveActivities {
         onChange.run();
     }
 
-    /** Returns at most 64 moves, newest first. */
+    /** Returns at most 64 moves, newest first. Moves in progress push ended moves out. */
     public List<Activity> list() {
-        return latest.stream().limit(MAX_LISTED).map(MoveProgress::snapshot).toList();
+        return List.copyOf(latest).stream()
+                .map(move -> Map.entry(move, running.containsKey(move)))
+                .sorted(Map.Entry.<MoveProgress, Boolean>comparingByValue().reversed())
+                .limit(MAX_LISTED)
+                .map(Map.Entry::getKey)
+                .sorted(Comparator.comparingLong(MoveProgress::id).reversed())
+                .map(MoveProgress::snapshot)
+                .toList();
     }
 
     /** Returns the latest move in progress of a process, or of the job that begins with this process. */

@@ -19,6 +19,9 @@ public interface MoveTarget extends AutoCloseable {
     /** Does all work that is possible without the image. The program still runs. */
     Preparation prepare() throws MoveFailed;
 
+    /** Builds what the program will probably need, so that the pause has less work. Follows {@link #prepare}. */
+    default void anticipate() throws MoveFailed {}
+
     /** Returns the files of the target without those that have changed at home since {@link #prepare}. */
     default TargetFiles unchanged(TargetFiles files) throws MoveFailed {
         return files;

@@ -28,6 +28,7 @@ import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.runtime.platform.ProcessOutline;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
@@ -165,6 +166,23 @@ final class NewBody implements MoveTarget {
                     new TargetFiles(false, comparedPaths, missing));
         } catch (IOException e) {
             throw new MoveFailed("bad-answer", link().node() + " sent an unreadable answer: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public void anticipate() throws MoveFailed {
+        link().send(Frames.OUTLINE, ImageCodec.outline(outline()));
+        link().await(Frames.OUTLINED, HostLink.STEP_TIMEOUT_MILLIS);
+    }
+
+    private ProcessOutline outline() throws MoveFailed {
+        ManagedProcess.Away away = process.away();
+        try {
+            return away == null
+                    ? HomeProcess.outline(process.pid())
+                    : away.deputy().outline(away.image());
+        } catch (IOException e) {
+            throw new MoveFailed("ended", "process " + process.pid() + " has ended", true);
         }
     }
 

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.home.DeputyLoop;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.files.FileLeases;
 import org.fulcrum.runtime.linux.files.ReadLeases;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -248,7 +249,7 @@ public final class Recovery {
      */
     private static void preventWrites(ManagedProcess process, HostLink link) throws IOException {
         try {
-            process.preventWrites(ReadLeases.acquire(process.pid(), ProcFs.mappings(process.pid())));
+            process.preventWrites(ReadLeases.acquire(process.pid(), ProcFs.mappings(process.pid()), FileLeases.now()));
         } catch (ReadLeases.FileOpenForWriting e) {
             link.requestHomecoming(HomecomingCause.of(e.getMessage() + " is open for writing"));
         }

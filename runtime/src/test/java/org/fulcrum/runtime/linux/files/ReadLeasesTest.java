@@ -43,7 +43,7 @@ class ReadLeasesTest {
 
     @Test
     void writerWaitsUntilLeaseIsReleased() throws Exception {
-        ReadLeases leases = ReadLeases.acquire(PID, mappings);
+        ReadLeases leases = ReadLeases.acquire(PID, mappings, FileLeases.now());
         assertEquals(Optional.empty(), leases.fileWithWaitingWriter());
         CompletableFuture<Void> writer = new CompletableFuture<>();
         Thread.ofPlatform().start(() -> {
@@ -67,8 +67,8 @@ class ReadLeasesTest {
     @Test
     void fileOpenForWritingCannotBeLeased() throws IOException {
         try (FileChannel writer = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            ReadLeases.FileOpenForWriting refusal =
-                    assertThrows(ReadLeases.FileOpenForWriting.class, () -> ReadLeases.acquire(PID, mappings));
+            ReadLeases.FileOpenForWriting refusal = assertThrows(
+                    ReadLeases.FileOpenForWriting.class, () -> ReadLeases.acquire(PID, mappings, FileLeases.now()));
             assertEquals(file.toString(), refusal.getMessage());
             assertEquals(0, writer.position());
         }

@@ -4,7 +4,7 @@ import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
-import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.MappingLines;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;
@@ -17,7 +17,7 @@ class HugePagesTest {
 
     @Test
     void onlyPartlyFilledBlocksInsideMappingGetSmallPage() {
-        Vma heap = ProcFs.parseMapping("201000-1000000 rw-p 00000000 00:00 0 ");
+        Vma heap = MappingLines.parse("201000-1000000 rw-p 00000000 00:00 0 ");
         PageRuns runs = PageRuns.of(
                 new PageRun(BLOCK + PAGE, BLOCK + 2 * PAGE), // the mapping has only a part of this block
                 new PageRun(2 * BLOCK + PAGE, 2 * BLOCK + 2 * PAGE),

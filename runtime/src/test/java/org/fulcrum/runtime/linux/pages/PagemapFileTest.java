@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.MappingLines;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
@@ -66,7 +66,7 @@ class PagemapFileTest {
     }
 
     private static Vma vma(long start, long end) {
-        return ProcFs.parseMapping(Long.toHexString(start) + "-" + Long.toHexString(end) + " rw-p 00000000 00:00 0 ");
+        return MappingLines.parse(Long.toHexString(start) + "-" + Long.toHexString(end) + " rw-p 00000000 00:00 0 ");
     }
 
     /** Reads the pagemap of this process, and writes to its pages by address with process_vm_writev(2). */

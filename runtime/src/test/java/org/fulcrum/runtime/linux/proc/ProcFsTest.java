@@ -8,7 +8,7 @@ class ProcFsTest {
     /** GlusterFS chooses its inode numbers at random. */
     @Test
     void inodeOfAMappingMayUseAll64Bits() {
-        long inode = ProcFs.parseMapping("7f00000-7f01000 r-xp 00000000 00:3b 12692032298411493932   /mnt/solver")
+        long inode = MappingLines.parse("7f00000-7f01000 r-xp 00000000 00:3b 12692032298411493932   /mnt/solver")
                 .inode();
 
         assertEquals("12692032298411493932", Long.toUnsignedString(inode));
