@@ -14,6 +14,7 @@ import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.ProgramRun;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.runtime.linux.proc.KernelText;
 import org.fulcrum.runtime.linux.proc.ProcStat;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.testing.SecondTier;
@@ -49,7 +50,7 @@ class KernelsTest {
             List.of(
                     "n1: kernel.hide=pagemap-scan sync-wake-up timer-numbers mseal free-locked",
                     "n2: kernel.hide=pagemap-scan sync-wake-up vdso timer-numbers mseal listener-end",
-                    "n3: kernel.hide=pagemap-scan sync-wake-up wait-killable"));
+                    "n3: kernel.hide=pagemap-scan sync-wake-up wait-killable write-tracking"));
     private final LabNode home = LabNode.of(lab, "n1");
 
     @BeforeAll
@@ -101,6 +102,28 @@ class KernelsTest {
         assertTrue(explanation.contains("note kernel: the kernel of n3 lacks wait-killable (Linux 5.19)"), explanation);
         assertTrue(explanation.contains("note kernel: the kernel of n1 lacks pagemap-scan (Linux 6.7)"), explanation);
 
+        assertEquals(0, run.finish().status());
+    }
+
+    @SecondTier
+    @Test
+    void hostWithoutWriteTrackingFreezesTheProgramAndExplainSaysSo() {
+        String script =
+                "$UNTIL | $START /usr/bin/python3 -c 'data = b\"x\" * (32 << 20); print(len(open(0).read()) * 0)'";
+        ProgramRun run = new ProgramRun(lab, home, "untracked", script, ProgramRun.Start.RUN);
+        int pid = run.pid(TIMEOUT);
+        Waits.until(
+                "the program has its memory",
+                TIMEOUT,
+                () -> KernelText.field(KernelFiles.read(home.file("/proc/" + pid + "/status")), "RssAnon:")
+                                .orElse(0)
+                        > 32 << 10);
+        assertTrue(home.migrate(pid, "n3").get("ok").getAsBoolean());
+
+        String explanation =
+                lab.fulcrum("n1", "explain", Integer.toString(pid), "n1").text();
+        assertTrue(explanation.contains("note frozen-copy: n3 cannot copy this memory while"), explanation);
+        assertTrue(home.migrate(pid, "home").get("ok").getAsBoolean());
         assertEquals(0, run.finish().status());
     }
 

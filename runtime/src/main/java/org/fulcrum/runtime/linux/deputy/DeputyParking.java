@@ -14,13 +14,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.TreeMap;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.SignalDescriptors;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
@@ -38,7 +36,6 @@ import org.fulcrum.runtime.linux.trace.Ptrace;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.TraceeDescriptors.Pair;
 import org.fulcrum.runtime.platform.ProcessImage;
-import org.fulcrum.runtime.platform.ProcessOutline;
 import org.fulcrum.runtime.platform.Vma;
 
 /**
@@ -73,13 +70,6 @@ public final class DeputyParking {
             int minDescriptor,
             Map<Integer, Long> signalMasks)
             implements AutoCloseable {
-        /** Returns the outline of the program, which has arrived on its host with this image. Thread-safe. */
-        public ProcessOutline outline(ProcessImage arrived) {
-            Set<Integer> tids = ProcFs.threads(mirrors.pid());
-            tids.remove(listenerTid);
-            return new ProcessOutline(
-                    arrived.scratchBase(), arrived.mappings(), PidNamespace.innerIds(mirrors.pid(), tids));
-        }
 
         /** Returns the runtime's descriptors in the deputy, each with the slot of the thread that uses it. */
         public Map<Integer, Integer> runtimeDescriptors() {

@@ -23,7 +23,6 @@ import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.pages.ProtectionTracker;
 import org.fulcrum.runtime.linux.proc.DescriptorTable;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.proc.SleepTimes;
 import org.fulcrum.runtime.linux.state.Capture;
@@ -44,7 +43,6 @@ import org.fulcrum.runtime.linux.trace.Tracer;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
-import org.fulcrum.runtime.platform.ProcessOutline;
 import org.fulcrum.runtime.platform.ProcessUsage;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.Vma;
@@ -203,25 +201,13 @@ public final class HomeProcess implements AutoCloseable {
         });
     }
 
-    private static int slotsFor(int threads) {
-        return 2 * threads + ParasiteLayout.SPARE_SLOTS;
-    }
-
-    /** Returns the outline of a process, without stopping it. */
-    public static ProcessOutline outline(int pid) throws IOException {
-        List<Vma> mappings = ProcFs.mappings(pid);
-        List<Integer> tids = PidNamespace.innerIds(pid, ProcFs.threads(pid));
-        return new ProcessOutline(
-                Parasite.findBase(mappings, ParasiteLayout.regionBytes(slotsFor(tids.size()))), mappings, tids);
-    }
-
     private Hold hold(CrashRecord record) {
         process.runOutOfVdso(Ptrace.OPTIONS_HOME);
         List<Vma> mappings = process.mappings();
         Capture capture = Capture.atHome(process, sleeps);
         List<ThreadImage> threads =
                 capture.readThreads().stream().map(this::withoutSignalfdSignals).toList();
-        int slots = slotsFor(threads.size());
+        int slots = Outlines.slotsFor(threads.size());
         long base = Parasite.findBase(mappings, ParasiteLayout.regionBytes(slots));
         ResumeState state = ResumeState.ofCurrentRegisters(process, threads);
         ProcessImage undo = capture.undoImage(capture.withStoppedTransfers(threads), base, slots);

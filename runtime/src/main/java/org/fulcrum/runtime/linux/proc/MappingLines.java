@@ -31,7 +31,7 @@ public final class MappingLines {
 
     private MappingLines() {}
 
-    /** Returns the mappings in one of the two files. */
+    /** Returns the mappings in one of the two files. They are sorted and do not overlap. */
     static List<Vma> read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return read(in);
@@ -66,7 +66,7 @@ public final class MappingLines {
 
     private void take(int start, int end) {
         if (!Character.isUpperCase(buffer[start])) { // lines that describe a mapping begin with a capital letter
-            mappings.add(parse(text(start, end)));
+            append(parse(text(start, end)));
         } else if (begins(start, end, FLAGS)) {
             Vma v = mappings.getLast(); // the flags are the last line of a mapping
             int unchanged = v.fileBacked() && !v.shared() && !hasOwnPages ? VmaFlag.UNCHANGED.bit() : 0;
@@ -80,6 +80,20 @@ public final class MappingLines {
                     Integer.parseInt(text(start + PROTECTION_KEY.length(), end).strip());
             mappings.set(mappings.size() - 1, mappings.getLast().withProtectionKey(key));
         }
+    }
+
+    /**
+     * The kernel lists a running process in parts, so a mapping may have grown over those before it. The later line
+     * counts.
+     */
+    private void append(Vma next) {
+        while (!mappings.isEmpty() && Long.compareUnsigned(mappings.getLast().end(), next.start()) > 0) {
+            Vma outdated = mappings.removeLast();
+            if (outdated.start() < next.start()) {
+                mappings.add(outdated.slice(outdated.start(), next.start()));
+            }
+        }
+        mappings.add(next);
     }
 
     private boolean begins(int start, int end, String prefix) {

@@ -32,6 +32,9 @@ public final class Examination {
     /** Min size of missing files for which a verdict has a note, in bytes. */
     private static final long NOTABLE_FILE_BYTES = 1_000_000;
 
+    /** Min size of memory for which a verdict notes that it travels in the pause, in bytes. */
+    private static final long NOTABLE_FROZEN_BYTES = 16_000_000;
+
     private final String nodeName;
     private final String site;
     private final CpuFeatures cpu;
@@ -85,6 +88,11 @@ public final class Examination {
         long fileBytes = away == null ? Math.max(0, found.estimatedBytes() - use.bytes()) : 0;
         List<Reason> reasons = new ArrayList<>(found.reasons());
         Preflight.frozenCopyNote(process.pid(), use).ifPresent(reasons::add);
+        if (away != null && use.liveBytes() == 0 && use.bytes() >= NOTABLE_FROZEN_BYTES) {
+            reasons.add(Reason.note(
+                    "frozen-copy",
+                    process.node() + " cannot copy this memory while the program runs; check `fulcrum doctor` there"));
+        }
         return estimate.verdict(reasons, use.plus(MemoryUse.frozen(fileBytes, 0)), 1, node, timing);
     }
 

@@ -12,6 +12,7 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.deputy.Outlines;
 import org.fulcrum.runtime.linux.files.FileWatches;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.Niceness;
@@ -178,9 +179,7 @@ final class NewBody implements MoveTarget {
     private ProcessOutline outline() throws MoveFailed {
         ManagedProcess.Away away = process.away();
         try {
-            return away == null
-                    ? HomeProcess.outline(process.pid())
-                    : away.deputy().outline(away.image());
+            return away == null ? Outlines.atHome(process.pid()) : Outlines.away(away.deputy(), away.image());
         } catch (IOException e) {
             throw new MoveFailed("ended", "process " + process.pid() + " has ended", true);
         }
