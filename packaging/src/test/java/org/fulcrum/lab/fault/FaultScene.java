@@ -27,6 +27,9 @@ final class FaultScene {
     /** Memory limit for a body on a node without free memory. */
     private static final long FULL_LIMIT_BYTES = 2L << 20;
 
+    /** With the usual pause, the measured speed would decide whether the pages travel before the fault point. */
+    private static final Duration PAUSE_WITHOUT_ROUNDS = Duration.ofHours(1);
+
     private static final Duration FAULT_DURATION = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long MOVE_TIMEOUT_SECONDS = 90;
@@ -163,7 +166,7 @@ final class FaultScene {
      */
     private Answer requestMove(int pid) {
         try {
-            JsonObject reply = LabNode.of(lab, Counter.HOME).migrate(pid, target);
+            JsonObject reply = LabNode.of(lab, Counter.HOME).migrate(pid, target, PAUSE_WITHOUT_ROUNDS);
             return new Answer(reply.get("ok").getAsBoolean(), reply.toString());
         } catch (UncheckedIOException e) {
             return new Answer(false, "the runtime of the home node does not answer: " + e.getMessage());

@@ -50,6 +50,9 @@ class LiveMoveTest {
     /** With this limit, a round of {@link #PAGES} takes seconds. */
     private static final int SLOW_MEGABYTES_PER_SECOND = 10;
 
+    /** A slow copy of this memory outlasts the start of a command on a busy machine. */
+    private static final String MANY_PAGES = "pages 192 2000 400";
+
     private final Lab lab;
     private final LabNode home;
 
@@ -235,7 +238,7 @@ class LiveMoveTest {
     @ParameterizedTest
     @CsvSource({"n1, n2", "n2, n3", "n2, n1", "n1, n2 --job"})
     void cancelledMoveLeavesProgramWhereItWas(String from, String order) throws IOException {
-        try (Program program = new Program(PAGES, 32)) {
+        try (Program program = new Program(MANY_PAGES, 128)) {
             if (!from.equals("n1")) {
                 program.moveTo(from);
             }
@@ -259,7 +262,7 @@ class LiveMoveTest {
     @Test
     void interruptedCommandCancelsItsMove() throws IOException {
         limit(SLOW_MEGABYTES_PER_SECOND);
-        try (Program program = new Program(PAGES, 32)) {
+        try (Program program = new Program(MANY_PAGES, 128)) {
             Process move = program.startMove(1, "n2");
             lab.exec("n1", "pkill", "-INT", "-f", "jar migrate").requireSuccess();
             assertEquals(1, Lab.awaitResult(move, TIMEOUT).status());
