@@ -12,6 +12,7 @@ import javafx.animation.Animation;
 import javafx.animation.KeyFrame;
 import javafx.animation.Timeline;
 import javafx.geometry.Pos;
+import javafx.scene.Node;
 import javafx.scene.Scene;
 import javafx.scene.input.KeyCode;
 import javafx.scene.input.KeyCodeCombination;
@@ -56,7 +57,8 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         NoticeBell bell = new NoticeBell(toasts, clock);
         news = new NewsWatch(clock);
         screens = new Screens(operator, bell, clock, fxThread, this::runInBackground);
-        bar = new TopBar(screens.choice(), bell, screens::search, screens::undo, window);
+        bar = new TopBar(screens.choice(), bell, screens::search, screens::undo, screens::showHelp, window);
+        screens.onDrop(() -> window.hasDragged().set(true));
         banner = new ConnectionBanner(news);
         status = new StatusLine(news);
         // The banner lies over the activity list, so that it moves nothing when it appears.
@@ -66,7 +68,7 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         centre.getChildren().addAll(screens.layers());
         centre.getChildren().add(toasts);
         centre.setMinSize(0, 0);
-        StackPane.setAlignment(toasts, Pos.BOTTOM_RIGHT);
+        screens.layers().forEach(layer -> layer.visibleProperty().subscribe(_ -> place(toasts)));
         setCenter(centre);
         setTop(bar);
         setBottom(status);
@@ -77,6 +79,12 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         ageTimer.setCycleCount(Animation.INDEFINITE);
         ageTimer.play();
         feed = new SnapshotFeed(operator, fxThread, this::show);
+    }
+
+    /** A pane has its buttons at the bottom, and notices must not cover them. */
+    private void place(Toasts toasts) {
+        boolean showsPane = screens.layers().stream().anyMatch(Node::isVisible);
+        StackPane.setAlignment(toasts, showsPane ? Pos.TOP_RIGHT : Pos.BOTTOM_RIGHT);
     }
 
     /** Answers of the cluster can still arrive after the window was closed. */
@@ -101,6 +109,7 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
                 .forEach(key -> keys.put(key, () -> window.changeTextSize().accept(-1)));
         keys.forEach((key, action) ->
                 scene.getAccelerators().put(new KeyCodeCombination(key, KeyCombination.SHORTCUT_DOWN), action));
+        scene.getAccelerators().put(new KeyCodeCombination(KeyCode.F1), screens::showHelp);
         // On many keyboards, the plus sign is Shift and the equals sign.
         for (KeyCode plus : List.of(KeyCode.PLUS, KeyCode.ADD, KeyCode.EQUALS)) {
             scene.getAccelerators()
@@ -115,6 +124,10 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         screens.show(cluster);
         bar.show(cluster);
         activity.show(cluster);
+        activity.showHint(!window.hasDragged().get()
+                && cluster.access()
+                        .refusalForProgramsOf(cluster.access().user())
+                        .isEmpty());
         status.show(cluster);
         updateAges();
     }

@@ -54,6 +54,16 @@ public final class ConsolePreferences {
         store.putDouble("height", size.height());
     }
 
+    /** Returns whether the user has ever dragged something onto a node. */
+    public boolean hasDragged() {
+        return store.getBoolean("hasDragged", false);
+    }
+
+    /** Stores whether the user knows how to drag. */
+    public void hasDragged(boolean has) {
+        store.putBoolean("hasDragged", has);
+    }
+
     /** Returns the seeds of the cluster joined last. */
     public List<String> seeds() {
         return ConsoleOptions.split(store.get("seeds", ""));

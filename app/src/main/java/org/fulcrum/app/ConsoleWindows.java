@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javafx.application.Platform;
+import javafx.beans.property.BooleanProperty;
+import javafx.beans.property.SimpleBooleanProperty;
 import javafx.scene.Scene;
 import javafx.scene.layout.Region;
 import javafx.scene.text.Font;
@@ -35,6 +37,7 @@ public final class ConsoleWindows implements AutoCloseable {
     private final Runnable onLastClosed;
     private final List<OpenWindow> windows = new ArrayList<>();
     private final Map<OpenWindow, ConsoleContent> contents = new HashMap<>();
+    private final BooleanProperty hasDragged = new SimpleBooleanProperty();
     private Theme theme;
     private @Nullable Supplier<ConsoleContent> newContent;
 
@@ -49,6 +52,8 @@ public final class ConsoleWindows implements AutoCloseable {
         this.theme = theme;
         this.size = size;
         this.onLastClosed = onLastClosed;
+        hasDragged.set(preferences.hasDragged());
+        hasDragged.subscribe((before, now) -> preferences.hasDragged(now));
         open(first);
     }
 
@@ -95,7 +100,7 @@ public final class ConsoleWindows implements AutoCloseable {
                     operator,
                     clock,
                     Platform::runLater,
-                    new WindowCommands(this::toggleTheme, this::changeTextSize, this::openWindow));
+                    new WindowCommands(this::toggleTheme, this::changeTextSize, this::openWindow, hasDragged));
             content.showConnection(connection);
             return content;
         };

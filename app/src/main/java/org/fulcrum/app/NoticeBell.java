@@ -60,6 +60,11 @@ final class NoticeBell extends Button implements Notice.Board {
         setUnread(Math.min(MAX_NOTICES, unread + 1));
     }
 
+    @Override
+    public void withdraw(Notice notice) {
+        toasts.withdraw(notice);
+    }
+
     private void setUnread(int count) {
         unread = count;
         setText(count == 0 ? "" : Integer.toString(count));

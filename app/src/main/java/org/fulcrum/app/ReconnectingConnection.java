@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import javafx.util.Subscription;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -19,10 +20,12 @@ import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.EventList;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
@@ -123,7 +126,7 @@ final class ReconnectingConnection implements Connection, Archive {
         disconnect();
     }
 
-    private <T> CompletableFuture<T> ask(Function<Connection, CompletableFuture<T>> request) {
+    <T> CompletableFuture<T> ask(Function<Connection, CompletableFuture<T>> request) {
         Connection connection = current;
         return connection == null
                 ? CompletableFuture.failedFuture(
@@ -194,6 +197,21 @@ final class ReconnectingConnection implements Connection, Archive {
     @Override
     public CompletableFuture<NodeLoss> dismissLoss(String node) {
         return ask(connection -> connection.dismissLoss(node));
+    }
+
+    @Override
+    public CompletableFuture<Access> access() {
+        return ask(Connection::access);
+    }
+
+    @Override
+    public CompletableFuture<List<NodePartners>> partners() {
+        return ask(Connection::partners);
+    }
+
+    @Override
+    public Jobs jobs() {
+        return new ReconnectingJobs(this);
     }
 
     @Override

@@ -18,7 +18,9 @@ public enum ScreenName {
     /** One node and its last hour. */
     NODE("Node", Feather.SERVER, KeyCode.DIGIT5),
     /** The events of the last day. */
-    EVENTS("Events", Feather.CLOCK, KeyCode.DIGIT6);
+    EVENTS("Events", Feather.CLOCK, KeyCode.DIGIT6),
+    /** The priorities between sites. */
+    SITES("Sites", Feather.GLOBE, KeyCode.DIGIT7);
 
     final String title;
     final Feather icon;

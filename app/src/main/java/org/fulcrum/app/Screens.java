@@ -19,10 +19,17 @@ import org.fulcrum.views.drain.DrainController;
 import org.fulcrum.views.drain.DrainModel;
 import org.fulcrum.views.drain.DrainView;
 import org.fulcrum.views.events.EventsView;
+import org.fulcrum.views.job.JobPage;
 import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.kit.data.JobCommands;
+import org.fulcrum.views.kit.data.NodeCommands;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.data.ProgramCommands;
 import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.maintenance.MaintenanceController;
+import org.fulcrum.views.maintenance.MaintenanceModel;
+import org.fulcrum.views.maintenance.MaintenanceView;
+import org.fulcrum.views.maintenance.ReturnNotices;
 import org.fulcrum.views.map.ChooserLayer;
 import org.fulcrum.views.map.MapView;
 import org.fulcrum.views.map.model.MapCommands;
@@ -36,6 +43,7 @@ import org.fulcrum.views.plan.PlanLayer;
 import org.fulcrum.views.policy.PolicyController;
 import org.fulcrum.views.policy.PolicyModel;
 import org.fulcrum.views.policy.PolicyView;
+import org.fulcrum.views.priorities.PrioritiesView;
 import org.fulcrum.views.processes.ProcessesView;
 import org.fulcrum.views.search.Match;
 import org.fulcrum.views.search.SearchLayer;
@@ -44,7 +52,7 @@ import org.fulcrum.views.sites.DetachModel;
 import org.fulcrum.views.sites.DetachView;
 
 /** Creates the screens of one window and the panes on top of them, and connects them with each other. */
-final class Screens implements ProgramCommands, OverviewCommands {
+final class Screens implements ProgramCommands, JobCommands, NodeCommands, OverviewCommands {
     private final BorderPane place = new BorderPane();
     private final ScreenChoice choice = new ScreenChoice(place);
     private final MapModel map = new MapModel();
@@ -52,6 +60,10 @@ final class Screens implements ProgramCommands, OverviewCommands {
     private final MapController mapController;
     private final DrainController drains;
     private final DetachController sites;
+    private final MaintenanceController maintenance;
+    private final ReturnNotices returns;
+    private final JobPage jobPage;
+    private final HelpLayer help = new HelpLayer();
     private final DecisionsController decisions;
     private final LossNotices deaths;
     private final ChooserLayer chooser;
@@ -69,30 +81,43 @@ final class Screens implements ProgramCommands, OverviewCommands {
         PolicyModel policyModel = new PolicyModel(clock.getZone());
         mapController = new MapController(operator, map, notices, fxThread, Screens::nowMillis);
         drains = new DrainController(operator, drainModel, notices, fxThread);
+        MaintenanceModel maintenanceModel = new MaintenanceModel();
+        maintenance = new MaintenanceController(operator, maintenanceModel, notices, fxThread, Screens::nowMillis);
+        returns = new ReturnNotices(notices, this::open);
+        jobPage = new JobPage(operator, this, notices, clock, fxThread);
         sites = new DetachController(operator, detachModel, notices, fxThread);
         decisions = new DecisionsController(recommendations, this, notices);
         deaths = new LossNotices(notices, this::showNode);
         chooser = new ChooserLayer(map, mapController);
         search = new SearchLayer(fxThread, background, this::showMatch);
         MapView mapView = new MapView(
-                map, mapController, new MapCommands(drains, sites, this::showNode, chooser::chooseFor), palette, clock);
+                map,
+                mapController,
+                new MapCommands(this, sites, this::showNode, chooser::chooseFor, this),
+                palette,
+                clock);
         overview = choice.addScreen(
                 ScreenName.OVERVIEW,
                 () -> new OverviewView(mapView, map, recommendations, this, archive, clock, fxThread));
         programs = choice.addScreen(
-                ScreenName.PROGRAMS, () -> new ProcessesView(operator, this, notices, palette, fxThread, background));
+                ScreenName.PROGRAMS,
+                () -> new ProcessesView(operator, this, this, notices, palette, clock.getZone(), fxThread, background));
         choice.addScreen(ScreenName.DECISIONS, () -> new DecisionsView(recommendations, this, notices));
         choice.addScreen(
                 ScreenName.POLICY,
                 () -> new PolicyView(policyModel, new PolicyController(operator, policyModel, fxThread)));
-        node = choice.addScreen(ScreenName.NODE, () -> new NodeView(archive, drains, this, palette, clock, fxThread));
+        node = choice.addScreen(ScreenName.NODE, () -> new NodeView(archive, this, this, palette, clock, fxThread));
         choice.addScreen(ScreenName.EVENTS, () -> new EventsView(archive, notices, clock, fxThread, background));
+        choice.addScreen(ScreenName.SITES, () -> new PrioritiesView(operator, notices, fxThread));
         place.setMinSize(0, 0);
         layers = List.of(
                 new PlanLayer(drainModel, drains, new DrainView(drainModel, drains)),
                 new PlanLayer(detachModel, sites, new DetachView(detachModel, sites, palette)),
+                new PlanLayer(maintenanceModel, maintenance, new MaintenanceView(maintenanceModel, maintenance)),
+                jobPage,
                 chooser,
-                search);
+                search,
+                help);
     }
 
     private static long nowMillis() {
@@ -118,6 +143,9 @@ final class Screens implements ProgramCommands, OverviewCommands {
         mapController.apply(cluster);
         drains.apply(cluster);
         sites.apply(cluster);
+        maintenance.apply(cluster);
+        returns.apply(cluster);
+        jobPage.apply(cluster);
         search.apply(cluster);
         deaths.apply(cluster);
         choice.show(cluster);
@@ -129,6 +157,15 @@ final class Screens implements ProgramCommands, OverviewCommands {
 
     void search() {
         search.begin();
+    }
+
+    void showHelp() {
+        help.show();
+    }
+
+    /** Sets the listener that is called when the user has dragged something onto a node. */
+    void onDrop(Runnable listener) {
+        mapController.onDrop(listener);
     }
 
     void undo() {
@@ -172,6 +209,54 @@ final class Screens implements ProgramCommands, OverviewCommands {
     @Override
     public boolean isMoving(ProcessKey program) {
         return map.isMoving(program);
+    }
+
+    @Override
+    public void showJob(String id) {
+        jobPage.open(id);
+    }
+
+    @Override
+    public void chooseHome(String id) {
+        chooser.chooseHome(id);
+    }
+
+    @Override
+    public void moveJob(String id, Destination to) {
+        mapController.moves().moveJob(id, to);
+    }
+
+    @Override
+    public void dragJob(String id) {
+        overview.get().showPresent();
+        if (mapController.startJobDrag(id)) {
+            choice.choose(ScreenName.OVERVIEW);
+        }
+    }
+
+    @Override
+    public void cordon(String name) {
+        drains.cordon(name);
+    }
+
+    @Override
+    public void drain(String name) {
+        drains.drain(name);
+    }
+
+    @Override
+    public void prepareSwitchOff(String name) {
+        maintenance.open(name);
+    }
+
+    @Override
+    public void acceptProcesses(String name) {
+        drains.acceptProcesses(name);
+    }
+
+    @Override
+    public void open(String name) {
+        acceptProcesses(name);
     }
 
     @Override

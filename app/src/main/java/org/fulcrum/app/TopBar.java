@@ -10,6 +10,8 @@ import javafx.scene.control.Label;
 import javafx.scene.control.MenuItem;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.VBox;
+import org.fulcrum.runtime.api.Access;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.data.AutomationText;
@@ -19,17 +21,25 @@ import org.kordamp.ikonli.javafx.FontIcon;
 
 /** The bar at the top of a window: cluster, screens, search, automation level, notices, and a menu. */
 final class TopBar extends HBox {
-    private static final double COMPACT_WIDTH = 1400;
+    private static final double COMPACT_WIDTH = 1560;
+    private static final double AUTOMATION_WIDTH = 1200;
     private static final double NARROW_WIDTH = 1000;
     private static final double SEARCH_WIDTH = 190;
     private static final double NAME_WIDTH = 64;
 
     private final Label cluster = Controls.label("console-title", "Fulcrum");
     private final Label site = Controls.label("caption");
+    private final Label user = Controls.label("console-user");
     private final Button automation = new Button();
     private final FontIcon themeIcon = new FontIcon(Feather.MOON);
 
-    TopBar(ScreenChoice screens, NoticeBell bell, Runnable search, Runnable undo, WindowCommands window) {
+    TopBar(
+            ScreenChoice screens,
+            NoticeBell bell,
+            Runnable search,
+            Runnable undo,
+            Runnable help,
+            WindowCommands window) {
         super(4);
         getStyleClass().add("console-bar");
         setAlignment(Pos.CENTER_LEFT);
@@ -52,17 +62,24 @@ final class TopBar extends HBox {
         automation.setOnAction(event -> screens.choose(ScreenName.POLICY));
         Button theme = Controls.iconButton("theme", themeIcon, "Switch between light and dark theme (Ctrl+T)");
         theme.setOnAction(event -> window.toggleTheme().run());
-        Button undoButton =
-                Controls.iconButton("undo", new FontIcon(Feather.CORNER_UP_LEFT), "Undo the last move (Ctrl+Z)");
+        Button undoButton = Controls.iconButton(
+                "undo", new FontIcon(Feather.CORNER_UP_LEFT), "Cancel the running move, or undo the last one (Ctrl+Z)");
         undoButton.setOnAction(event -> undo.run());
+        Button helpButton =
+                Controls.iconButton("help-button", new FontIcon(Feather.HELP_CIRCLE), "Legend, keys and version (F1)");
+        helpButton.setOnAction(event -> help.run());
+        user.setId("user");
+        user.setMinWidth(0);
+        user.setGraphic(new FontIcon(Feather.USER));
+        user.setTooltip(Controls.tooltip("Your name and your role, as the nodes see them"));
         Controls.collapseWhenHidden(automation, undoButton, theme);
         widthProperty().subscribe(width -> {
             boolean compact = width.doubleValue() < COMPACT_WIDTH;
             screens.setCompact(compact);
             find.setText(compact ? "" : "Search   Ctrl+K");
             find.setPrefWidth(compact ? USE_COMPUTED_SIZE : SEARCH_WIDTH);
-            List.of(automation, undoButton, theme)
-                    .forEach(part -> part.setVisible(width.doubleValue() >= NARROW_WIDTH));
+            automation.setVisible(width.doubleValue() >= AUTOMATION_WIDTH);
+            List.of(undoButton, theme).forEach(part -> part.setVisible(width.doubleValue() >= NARROW_WIDTH));
         });
         getChildren()
                 .addAll(
@@ -71,9 +88,11 @@ final class TopBar extends HBox {
                         Controls.space(),
                         find,
                         automation,
+                        user,
                         bell,
                         undoButton,
                         theme,
+                        helpButton,
                         menuButton(window));
     }
 
@@ -102,6 +121,8 @@ final class TopBar extends HBox {
         cluster.setText(snapshot.localSite().orElse("Fulcrum"));
         site.setText(sites < 2 ? "cluster" : "site, 1 of " + sites);
         automation.setText(AutomationText.of(snapshot));
+        Access access = snapshot.access();
+        user.setText(access.equals(Access.UNKNOWN) ? "" : PlainText.of(access.user() + ", " + access.role()));
     }
 
     /** Updates the icon of the theme button. The icon shows the theme that a click would select. */

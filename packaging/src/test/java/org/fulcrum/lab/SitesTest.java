@@ -153,6 +153,26 @@ class SitesTest {
         }
     }
 
+    @Test
+    void guestLeavesWhenItsSiteIsNoLongerAPartner() throws IOException, InterruptedException {
+        Program guest = startProgram("n1", "--no-auto --other-clusters");
+        BooleanSupplier movesToN3 =
+                () -> LabNode.of(lab, "n1").migrate(guest.pid(), "n3").get("ok").getAsBoolean();
+        await("n3 takes the guest", movesToN3);
+
+        assertEquals(
+                "n3: partners none",
+                lab.fulcrum("n4", "site", "partners", "none", "--node", "n3")
+                        .requireSuccess()
+                        .strip());
+        await("the guest is home", () -> nodeOf(guest).equals("n1"));
+        assertFalse(movesToN3.getAsBoolean());
+
+        lab.fulcrum("n4", "site", "partners", "--reset").requireSuccess();
+        await("n3 takes the guest again", movesToN3);
+        assertEndsWell(guest);
+    }
+
     /** Guests must leave when the site needs its nodes for its own programs. */
     @SecondTier
     @Test

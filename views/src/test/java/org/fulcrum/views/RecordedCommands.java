@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.NodeCommands;
 import org.fulcrum.views.kit.data.ProgramCommands;
 
 /** Records the commands of a screen as text. A program counts as moving once its move has been ordered. */
-public final class RecordedCommands implements ProgramCommands, NodeCommands {
+public final class RecordedCommands implements ProgramCommands, JobCommands, NodeCommands {
     public final List<String> orders = new CopyOnWriteArrayList<>();
     private final List<ProcessKey> moving = new CopyOnWriteArrayList<>();
 
@@ -46,5 +47,30 @@ public final class RecordedCommands implements ProgramCommands, NodeCommands {
     @Override
     public void acceptProcesses(String node) {
         orders.add("open " + node);
+    }
+
+    @Override
+    public void prepareSwitchOff(String node) {
+        orders.add("prepare " + node);
+    }
+
+    @Override
+    public void showJob(String id) {
+        orders.add("show " + id);
+    }
+
+    @Override
+    public void chooseHome(String id) {
+        orders.add("choose " + id);
+    }
+
+    @Override
+    public void moveJob(String id, Destination to) {
+        orders.add(id + " to " + to.word());
+    }
+
+    @Override
+    public void dragJob(String id) {
+        orders.add("drag " + id);
     }
 }

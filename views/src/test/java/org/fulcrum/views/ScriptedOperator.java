@@ -8,16 +8,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import javafx.util.Subscription;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.Operator;
-import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -45,6 +47,8 @@ public final class ScriptedOperator implements Operator {
     public record TermsRequest(
             ProcessKey process, ProcessTerms.Change change, CompletableFuture<ProcessTerms> answer) {}
 
+    public final ScriptedJobs jobs = new ScriptedJobs();
+    public final List<ProcessKey> cancelled = new CopyOnWriteArrayList<>();
     public final List<TermsRequest> termsRequests = Collections.synchronizedList(new ArrayList<>());
     public final List<NodeRequest> nodeRequests = Collections.synchronizedList(new ArrayList<>());
     public final List<CompletableFuture<DrainPlan>> planRequests = Collections.synchronizedList(new ArrayList<>());
@@ -79,7 +83,23 @@ public final class ScriptedOperator implements Operator {
 
     @Override
     public CompletableFuture<String> cancel(ProcessKey process) {
-        return CompletableFuture.failedFuture(new OperatorException("not-moving", "no move is in progress"));
+        cancelled.add(process);
+        return CompletableFuture.completedFuture("n2");
+    }
+
+    @Override
+    public CompletableFuture<Access> access() {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletableFuture<List<NodePartners>> partners() {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public Jobs jobs() {
+        return jobs;
     }
 
     @Override

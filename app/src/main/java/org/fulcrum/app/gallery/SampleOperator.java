@@ -8,14 +8,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import javafx.util.Subscription;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
@@ -23,6 +26,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.SiteOrder;
+import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.Verdict;
 
 /** Operator that provides sample snapshots. Refuses every order, because the gallery moves nothing. */
@@ -33,6 +37,7 @@ final class SampleOperator implements Operator {
 
     private final List<Consumer<ClusterSnapshot>> listeners = new CopyOnWriteArrayList<>();
     private final Archive archive;
+    private final Jobs jobs;
     private volatile ClusterSnapshot snapshot;
 
     /** Creates an operator with the default sample snapshot. */
@@ -53,6 +58,7 @@ final class SampleOperator implements Operator {
     private SampleOperator(GeneratedCluster past, ClusterSnapshot snapshot) {
         this.snapshot = snapshot;
         this.archive = new SampleArchive(past, snapshot);
+        jobs = new SampleJobs(snapshot);
     }
 
     /** Passes a snapshot to the listeners, on the caller's thread. */
@@ -125,7 +131,9 @@ final class SampleOperator implements Operator {
 
     @Override
     public CompletableFuture<DrainPlan> drainPlan(String node) {
-        return node.equals("n2") ? CompletableFuture.completedFuture(SampleCluster.plan()) : refuse();
+        return node.equals("n2")
+                ? CompletableFuture.completedFuture(SampleCluster.plan())
+                : CompletableFuture.completedFuture(new DrainPlan(node, List.of(), List.of(), 0, 0));
     }
 
     @Override
@@ -138,7 +146,35 @@ final class SampleOperator implements Operator {
         return refuse();
     }
 
-    private static <T> CompletableFuture<T> refuse() {
+    @Override
+    public CompletableFuture<Access> access() {
+        return CompletableFuture.completedFuture(new Access("grace", "admin"));
+    }
+
+    /** Each node accepts all other sites in the order of the snapshot, except that the last node accepts none. */
+    @Override
+    public CompletableFuture<List<NodePartners>> partners() {
+        ClusterSnapshot now = snapshot;
+        return CompletableFuture.completedFuture(now.nodes().stream()
+                .map(node -> new NodePartners(
+                        node.name(),
+                        node.site(),
+                        now.sites().stream()
+                                .map(SiteSnapshot::name)
+                                .filter(site -> !site.equals(node.site())
+                                        && !node.equals(now.nodes().getLast()))
+                                .toList(),
+                        false,
+                        false))
+                .toList());
+    }
+
+    @Override
+    public Jobs jobs() {
+        return jobs;
+    }
+
+    static <T> CompletableFuture<T> refuse() {
         return CompletableFuture.failedFuture(new OperatorException("sample", SAMPLE_REFUSAL.text()));
     }
 }

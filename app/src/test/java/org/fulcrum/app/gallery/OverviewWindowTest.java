@@ -128,7 +128,9 @@ class OverviewWindowTest {
     void rowsOfTheTableAreDraggedOntoTheMap(FxRobot robot) throws TimeoutException {
         robot.clickOn("#screen-programs").clickOn("#process-filter").write("node2:210");
         until(() -> robot.lookup("#process-table").queryTableView().getItems().size() < 10);
-        robot.clickOn("2100").press(KeyCode.CONTROL).clickOn("2101").release(KeyCode.CONTROL);
+        robot.clickOn("2100").type(KeyCode.RIGHT);
+        until(() -> robot.lookup("2101").tryQuery().isPresent());
+        robot.clickOn("2103").press(KeyCode.CONTROL).clickOn("2101").release(KeyCode.CONTROL);
         robot.drag("2101").moveBy(30, 0);
         until(() -> robot.lookup("#card-node4")
                 .tryQuery()

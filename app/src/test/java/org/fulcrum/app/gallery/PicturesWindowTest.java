@@ -7,9 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import javafx.application.Platform;
+import javafx.event.Event;
+import javafx.geometry.Bounds;
 import javafx.scene.Node;
 import javafx.scene.Scene;
+import javafx.scene.control.ButtonBase;
 import javafx.scene.control.TableView;
+import javafx.scene.input.KeyCode;
+import javafx.scene.input.KeyEvent;
 import org.fulcrum.app.ConsoleContent;
 import org.fulcrum.app.ScreenName;
 import org.fulcrum.app.WindowCommands;
@@ -49,8 +54,16 @@ class PicturesWindowTest {
             try (Shown small =
                     new Shown(new SampleOperator(new GeneratedCluster(12, 48)), theme, width, height, robot)) {
                 small.write("overview" + suffix);
+                small.writeAfterKey(".job-chip", KeyCode.ENTER, "job-open" + suffix);
+                small.writeAfterKey(".job-chip", KeyCode.I, "job-page" + suffix);
+                small.fire("#job-close");
+                small.fire("#help-button");
+                small.write("help" + suffix);
+                small.fire("#help-close");
+                small.fire("#nodes-as-table");
+                small.write("node-table" + suffix);
                 small.open(ScreenName.PROGRAMS);
-                until(() -> small.table("#process-table").getItems().size() > 20);
+                until(() -> small.table("#process-table").getItems().size() > 10);
                 robot.interact(
                         () -> small.table("#process-table").getSelectionModel().select(7));
                 small.write("programs" + suffix);
@@ -60,6 +73,13 @@ class PicturesWindowTest {
                 }
                 robot.interact(() -> ((NodeView) small.console.lookup(".node-view")).select("node7"));
                 small.write("node-living" + suffix);
+                robot.interact(() -> ((NodeView) small.console.lookup(".node-view")).select("node1"));
+                small.fire("#node-screen-prepare");
+                small.write("maintenance" + suffix);
+                small.fire("#maintenance-close");
+                small.open(ScreenName.POLICY);
+                small.fire("#automation-full");
+                small.write("policy-question" + suffix);
                 small.open(ScreenName.EVENTS);
                 until(() -> !small.table("#event-table").getItems().isEmpty());
                 small.write("events" + suffix);
@@ -67,10 +87,16 @@ class PicturesWindowTest {
             try (Shown large =
                     new Shown(new SampleOperator(new GeneratedCluster(1_000, 20_000)), theme, width, height, robot)) {
                 large.write("tiles" + suffix);
+                large.open(ScreenName.NODE);
+                robot.interact(() -> ((NodeView) large.console.lookup(".node-view")).select("node1"));
+                large.fire("#node-screen-prepare");
+                large.write("maintenance-large" + suffix);
             }
             try (Shown sites = new Shown(
                     new SampleOperator(SampleSites.snapshot(GeneratedCluster.START)), theme, width, height, robot)) {
                 sites.write("sites" + suffix);
+                sites.open(ScreenName.SITES);
+                sites.write("priorities" + suffix);
             }
         }
     }
@@ -92,6 +118,21 @@ class PicturesWindowTest {
             });
         }
 
+        void fire(String id) {
+            robot.interact(() -> {
+                console.applyCss();
+                ((ButtonBase) console.lookup(id)).fire();
+            });
+        }
+
+        void writeAfterKey(String selector, KeyCode key, String file) {
+            robot.interact(() -> {
+                Node chip = console.lookup(selector);
+                Event.fireEvent(chip, new KeyEvent(KeyEvent.KEY_PRESSED, "", "", key, false, false, false, false));
+            });
+            write(file);
+        }
+
         void open(ScreenName screen) {
             robot.interact(() -> console.showScreen(screen));
         }
@@ -107,6 +148,8 @@ class PicturesWindowTest {
                 robot.interact(() -> {
                     console.applyCss();
                     console.layout();
+                    // Without a window, JavaFX would draw the cached picture of a scroll pane.
+                    console.lookupAll(".viewport").forEach(viewport -> viewport.setCache(false));
                 });
             }
             List<String> outside = WaitForAsyncUtils.waitForAsyncFx(30_000, () -> {
@@ -120,9 +163,11 @@ class PicturesWindowTest {
         }
 
         private boolean isCutOff(Node button) {
+            Bounds at = button.localToScene(button.getLayoutBounds());
+            boolean endsPane = String.valueOf(button.getId()).matches(".*-(close|confirm|apply)");
             return Windows.isShown(button)
-                    && button.localToScene(button.getLayoutBounds()).getMaxX()
-                            > console.getScene().getWidth();
+                    && (at.getMaxX() > console.getScene().getWidth()
+                            || endsPane && at.getMaxY() > console.getScene().getHeight());
         }
 
         @Override

@@ -108,6 +108,7 @@ class AdministratorTest {
             console.see("#card-n1"); // before the first news of the cluster, the console does not know its own name
             console.press("#screen-policy");
             console.press("#automation-manual");
+            console.press("#policy-confirm");
             console.read("#policy-answer", "Changed for all nodes: automation manual.");
             until("n1 knows the new policy", () -> policy(lab, "automation").equals("manual"));
             assertTrue(policy(lab, "by").startsWith("root@console-"), policy(lab, "by"));

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.lab.Lab;
 
@@ -22,6 +23,11 @@ final class ConsoleAtDesk implements AutoCloseable {
 
     /** Starts a console, and does not wait until it has joined the lab. Its log is written to a file. */
     ConsoleAtDesk(Lab lab, Path log) {
+        this(lab, log, Optional.empty());
+    }
+
+    /** Starts a console that uses the certificate of a person instead of the cluster key. */
+    ConsoleAtDesk(Lab lab, Path log, Optional<Path> certificate) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
@@ -31,6 +37,11 @@ final class ConsoleAtDesk implements AutoCloseable {
                 System.getProperty("java.class.path"),
                 ConsoleRobot.class.getName()));
         command.addAll(lab.script("console-arguments").requireSuccess().lines().toList());
+        certificate.ifPresent(file -> {
+            int key = command.indexOf("--key");
+            command.set(key, "--certificate");
+            command.set(key + 1, file.toString());
+        });
         command.addAll(List.of("--size", "1280x800", "--theme", "light"));
         process = lab.startOutsideNodes(log, command.toArray(String[]::new));
         commands = new PrintWriter(process.outputWriter(), true);

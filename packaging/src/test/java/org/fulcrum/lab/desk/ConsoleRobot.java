@@ -47,7 +47,7 @@ final class ConsoleRobot {
         ConsoleRobot consoleRobot = new ConsoleRobot();
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String command = commands.readLine(); command != null; command = commands.readLine()) {
-            answers.println(consoleRobot.answer(command));
+            answers.println(consoleRobot.answer(command).replace('\n', ' '));
         }
         Shutdown.exit();
     }
@@ -87,6 +87,7 @@ final class ConsoleRobot {
             case "gone" ->
                 awaitFound(() ->
                         Optional.of(true).filter(_ -> findVisible(words.get(1)).isEmpty()));
+
             case "id" -> {
                 return await(words.get(1)).getId();
             }
@@ -182,7 +183,6 @@ final class ConsoleRobot {
                 .queryAllAs(Labeled.class)
                 .stream()
                 .map(Labeled::getText)
-                .map(text -> text.replace('\n', ' '))
                 .toList();
     }
 }

@@ -50,7 +50,7 @@ class DetachTest {
                 console.see("#card-n3 " + chipOfA);
                 until("the program of b has moved to n1", () -> tryMove(lab, pid(lab, "n3"), "n1"));
                 console.see("#card-n1 " + chipOfB);
-                console.read("#lane-b .lane-away", "1 guest here, 1 local program there");
+                console.read("#flow-b", "1 guest here, 1 local program there");
                 programOfA.awaitMore(3);
                 programOfB.awaitMore(3);
                 savePictures(console, "real-lanes");

@@ -31,6 +31,8 @@ public record Activity(
         String reason,
         Copy copy) {
     private static final String ORDER_MARK = " on the order of ";
+    private static final String JOB_MARK = "begins job ";
+    private static final String JOB_END = ", which gets a new home";
 
     /**
      * The progress of the rounds that copy memory while the program runs.
@@ -62,6 +64,18 @@ public record Activity(
     /** Returns a copy of this move with another progress of its rounds. */
     public Activity with(Copy other) {
         return new Activity(id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, reason, other);
+    }
+
+    /** Returns the reason of a move that gives a whole job a new home. */
+    public static String reasonOfJob(String id) {
+        return JOB_MARK + id + JOB_END;
+    }
+
+    /** Returns the id of the job that gets a new home; empty for the move of one process. */
+    public Optional<String> job() {
+        return reason.startsWith(JOB_MARK) && reason.endsWith(JOB_END)
+                ? Optional.of(reason.substring(JOB_MARK.length(), reason.length() - JOB_END.length()))
+                : Optional.empty();
     }
 
     /** Returns a reason that also names the person on whose order a node acts. Reports have no other field for this. */

@@ -45,7 +45,7 @@ public record DrainPlan(
         return departures.stream().mapToLong(Departure::bytes).sum();
     }
 
-    /** Returns this plan with the command lines that a snapshot has. */
+    /** Returns this plan with the command lines and sizes that a snapshot has. A node plans with a min size. */
     public DrainPlan withCommandsOf(ClusterSnapshot snapshot) {
         Map<ProcessKey, String> lines = new HashMap<>();
         snapshot.processes().stream().filter(p -> !p.command().isEmpty()).forEach(p -> lines.put(p.key(), p.command()));
@@ -53,7 +53,13 @@ public record DrainPlan(
                 node,
                 departures.stream()
                         .map(d -> new Departure(
-                                d.process(), lines.getOrDefault(d.process(), d.command()), d.to(), d.bytes()))
+                                d.process(),
+                                lines.getOrDefault(d.process(), d.command()),
+                                d.to(),
+                                snapshot.process(d.process())
+                                        .map(ProcessSnapshot::residentBytes)
+                                        .filter(bytes -> bytes > 0)
+                                        .orElse(d.bytes())))
                         .toList(),
                 blocked.stream()
                         .map(b -> new BlockedProgram(

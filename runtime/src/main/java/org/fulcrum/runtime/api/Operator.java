@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.api;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -87,6 +88,15 @@ public interface Operator {
      * with {@link OperatorException}.
      */
     CompletableFuture<NodeLoss> dismissLoss(String node);
+
+    /** Returns the name and the role that nodes give the user. The future may fail with {@link OperatorException}. */
+    CompletableFuture<Access> access();
+
+    /** Returns whose guests the nodes accept. Leaves out nodes that give no answer. */
+    CompletableFuture<List<NodePartners>> partners();
+
+    /** Returns the queries and orders for whole jobs. */
+    Jobs jobs();
 
     /** Returns the past of the local site. */
     Archive archive();

@@ -97,7 +97,7 @@ public final class EmbeddedRuntime implements Connector {
     private static Connection join(GroupSettings group) throws IOException, OperatorException {
         long incarnation = System.currentTimeMillis();
         PolicyKeeper policy = new PolicyKeeper(group.name(), Optional.empty(), Policy.NONE);
-        PartnerSites partnerSites = new PartnerSites(group.cluster(), List.of(), false, policy::detached);
+        PartnerSites partnerSites = new PartnerSites(group.cluster(), List.of(), false, policy::siteOrders);
         group.credentials().forbid(holder -> policy.forbidden().contains(holder.name()));
         Membership membership =
                 Membership.join(group, incarnation, state -> AccessControl.CONSOLE, policy, partnerSites);

@@ -142,7 +142,7 @@ public final class Node implements AutoCloseable {
         AuditLog auditLog = AuditLog.in(config.auditFile());
         Function<ClusterState, NodeAccess> accessOf = state -> new NodeAccess(people, auditLog, state);
         PartnerSites partnerSites =
-                new PartnerSites(config.cluster(), config.partners(), config.acceptsAllSites(), policy::detached);
+                new PartnerSites(config.cluster(), config.partners(), config.acceptsAllSites(), policy::siteOrders);
         liveConfig.onReload(next -> {
             policy.setInitial(next.policy());
             partnerSites.setPartners(next.partners(), next.acceptsAllSites());

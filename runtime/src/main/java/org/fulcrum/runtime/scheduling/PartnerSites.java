@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.core.balance.SiteRules;
@@ -21,9 +22,26 @@ import org.fulcrum.runtime.core.gossip.MemberTable;
  */
 public final class PartnerSites {
     private final String site;
-    private volatile List<String> partners;
-    private volatile boolean acceptsAllSites;
-    private final Supplier<Set<String>> detached;
+    private volatile List<String> configuredPartners;
+    private volatile boolean isConfiguredPublic;
+    private final Supplier<Orders> orders;
+
+    /**
+     * The orders of people for this node.
+     *
+     * @param detached names of the sites that are detached, or {@link Policy#ALL_SITES}
+     * @param partners replaces the configured partners
+     * @param isPublic replaces the configured acceptance of all sites
+     * @param by the person who has changed one of these values last
+     */
+    public record Orders(Set<String> detached, Optional<List<String>> partners, Optional<Boolean> isPublic, String by) {
+        /** The orders before the first one. */
+        public static final Orders NONE = new Orders(Set.of(), Optional.empty(), Optional.empty(), "");
+
+        boolean replaceConfiguration() {
+            return partners.isPresent() || isPublic.isPresent();
+        }
+    }
 
     /**
      * Creates the relations of a node.
@@ -32,19 +50,19 @@ public final class PartnerSites {
      * @param partners sites whose guests the node accepts, in order of preference
      * @param acceptsAllSites whether the node also accepts guests of all other sites, with lower priority than those of
      *     its partners
-     * @param detached names of the sites that are detached now, or {@link Policy#ALL_SITES}
+     * @param orders returns the current orders
      */
-    public PartnerSites(String site, List<String> partners, boolean acceptsAllSites, Supplier<Set<String>> detached) {
+    public PartnerSites(String site, List<String> partners, boolean acceptsAllSites, Supplier<Orders> orders) {
         this.site = site;
-        this.partners = List.copyOf(partners);
-        this.acceptsAllSites = acceptsAllSites;
-        this.detached = detached;
+        configuredPartners = List.copyOf(partners);
+        isConfiguredPublic = acceptsAllSites;
+        this.orders = orders;
     }
 
-    /** Replaces the sites whose guests the node accepts. Guests that are already here stay. */
+    /** Replaces the configured sites. Guests that are already here stay. */
     public void setPartners(List<String> newPartners, boolean allSites) {
-        partners = List.copyOf(newPartners);
-        acceptsAllSites = allSites;
+        configuredPartners = List.copyOf(newPartners);
+        isConfiguredPublic = allSites;
     }
 
     /** Returns the local site. */
@@ -54,12 +72,43 @@ public final class PartnerSites {
 
     /** Returns the sites whose guests this node accepts, in order of preference. */
     public List<String> partners() {
-        return partners;
+        return orders.get().partners().orElse(configuredPartners);
+    }
+
+    private boolean isPublic() {
+        return orders.get().isPublic().orElse(isConfiguredPublic);
+    }
+
+    private boolean accepts(String other) {
+        return other.equals(site) || isPublic() || partners().contains(other);
+    }
+
+    /** Returns whether an order excludes the guests of a site, so that they must leave. */
+    boolean isDismissed(String other) {
+        return orders.get().replaceConfiguration() && !accepts(other);
+    }
+
+    /** Returns the person who has given the latest order about sites; may be empty. */
+    String orderedBy() {
+        return orders.get().by();
+    }
+
+    /** Describes the partners of this node. Another site learns only its own rank. */
+    public NodePartners describe(String node, String reader) {
+        boolean isLocal = reader.equals(site);
+        return new NodePartners(
+                node,
+                site,
+                partners().stream()
+                        .map(name -> isLocal || name.equals(reader) ? name : "")
+                        .toList(),
+                isPublic(),
+                isLocal && orders.get().replaceConfiguration());
     }
 
     /** Returns whether a site is attached. The local site is always attached. */
     public boolean attached(String other) {
-        return other.equals(site) || !Policy.isDetached(detached.get(), other);
+        return other.equals(site) || !Policy.isDetached(orders.get().detached(), other);
     }
 
     /**
@@ -70,7 +119,7 @@ public final class PartnerSites {
      */
     public List<String> reportReceivers(Collection<String> reachable) {
         return reachable.stream()
-                .filter(s -> !s.equals(site) && attached(s) && (acceptsAllSites || partners.contains(s)))
+                .filter(s -> !s.equals(site) && attached(s) && accepts(s))
                 .toList();
     }
 
@@ -84,10 +133,10 @@ public final class PartnerSites {
         if (!attached(guestSite)) {
             return Optional.of("site " + guestSite + " is detached from " + site);
         }
-        return guestSite.equals(site) || acceptsAllSites || partners.contains(guestSite)
+        return accepts(guestSite)
                 ? Optional.empty()
                 : Optional.of("this node of site " + site + " accepts no guests of site " + guestSite
-                        + ": its site.partners are " + (partners.isEmpty() ? "none" : String.join(", ", partners)));
+                        + ": its site.partners are " + (partners().isEmpty() ? "none" : String.join(", ", partners())));
     }
 
     /** Returns which of the given members' sites accept guests from each other. */
@@ -100,8 +149,8 @@ public final class PartnerSites {
                 partnersBySite.put(other, List.of(site));
             }
         }
-        List<String> ownPartners = new ArrayList<>(partners);
-        if (acceptsAllSites) {
+        List<String> ownPartners = new ArrayList<>(partners());
+        if (isPublic()) {
             others.stream().filter(o -> !ownPartners.contains(o)).forEach(ownPartners::add);
         }
         ownPartners.removeIf(o -> !attached(o));

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Parameters;
+import org.fulcrum.runtime.core.balance.PartnerSettings;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
@@ -32,12 +33,15 @@ public final class PolicyKeeper {
     private static final Comparator<VersionedPolicy> BY_VERSION =
             Comparator.comparingLong(VersionedPolicy::version).thenComparing(VersionedPolicy::node);
 
+    /** Max length of the policy. A message has room for 65,535 bytes of it. */
+    private static final int MAX_TEXT_CHARS = 60_000;
+
     private final String self;
     private final Optional<PropertiesFile> file;
     private VersionedPolicy versionedPolicy;
     private Policy policy;
     private volatile Parameters parameters;
-    private volatile Set<String> detached;
+    private volatile PartnerSites.Orders siteOrders = PartnerSites.Orders.NONE;
     private volatile Set<String> forbidden = Set.of();
     private Consumer<Set<String>> forbiddenListener = names -> {};
 
@@ -76,9 +80,18 @@ public final class PolicyKeeper {
     }
 
     private void apply(Policy parsed, VersionedPolicy next) {
+        PartnerSites.Orders before = siteOrders;
+        PartnerSites.Orders after = new PartnerSites.Orders(
+                parsed.detached(),
+                PartnerSettings.partnersOf(parsed, self),
+                PartnerSettings.isPublic(parsed, self),
+                before.by());
+        siteOrders = after.equals(before)
+                ? before
+                : new PartnerSites.Orders(after.detached(), after.partners(), after.isPublic(), next.by());
         policy = parsed;
         parameters = policy.parameters();
-        detached = policy.detached();
+
         versionedPolicy = next;
         if (!forbidden.equals(policy.forbidden())) {
             forbidden = policy.forbidden();
@@ -104,9 +117,9 @@ public final class PolicyKeeper {
         return parameters;
     }
 
-    /** Returns the names of the sites that are detached now. */
-    public Set<String> detached() {
-        return detached;
+    /** Returns what people have ordered for the relations of this member to other sites. */
+    public PartnerSites.Orders siteOrders() {
+        return siteOrders;
     }
 
     /** Returns the policy to send to other members; empty if the policy has never been changed. */
@@ -151,6 +164,10 @@ public final class PolicyKeeper {
             Policy next = policy;
             for (Map.Entry<String, String> change : changes.entrySet()) {
                 next = next.with(change.getKey(), change.getValue());
+            }
+            if (next.text().length() > MAX_TEXT_CHARS) {
+                throw new OperatorException(
+                        "bad-policy", "the policy would have more than " + MAX_TEXT_CHARS + " characters");
             }
             if (next.forbidden().contains(self)) {
                 throw new OperatorException("bad-policy", "node " + self + " cannot forbid itself; use another node");

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
@@ -31,8 +32,8 @@ public final class SiteDetachment {
     static final long RETRY_MILLIS = 3_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteDetachment.class);
-    private static final MoveOrder.Motive MOTIVE =
-            new MoveOrder.Motive(MoveCause.DETACH, "goes home, because a site was detached", 0, 0);
+    private static final String DETACHED = "goes home, because a site was detached";
+    private static final String DISMISSED = "goes home, because its site is no partner of its host any more";
 
     private final BalanceInputs inputs;
     private final MoveOrders moves;
@@ -62,12 +63,15 @@ public final class SiteDetachment {
                 .forEach(row -> siteByNode.put(row.name(), row.report().site()));
         for (HomeReport home : own.homes()) {
             if (isDetached(home.node())) {
-                sendHome(new ProcessKey(inputs.self(), home.pid()));
+                sendHome(new ProcessKey(inputs.self(), home.pid()), MoveCause.DETACH, DETACHED);
             }
         }
         for (GuestReport guest : own.guests()) {
             if (isDetached(guest.key().home())) {
-                sendHome(guest.key());
+                sendHome(guest.key(), MoveCause.DETACH, DETACHED);
+            } else if (inputs.partnerSites()
+                    .isDismissed(siteByNode.getOrDefault(guest.key().home(), inputs.site()))) {
+                sendHome(guest.key(), MoveCause.PRIORITY, DISMISSED);
             }
         }
         forgetAbsent(own);
@@ -82,7 +86,7 @@ public final class SiteDetachment {
         return site != null && !inputs.partnerSites().attached(site);
     }
 
-    private void sendHome(ProcessKey process) {
+    private void sendHome(ProcessKey process, MoveCause cause, String reason) {
         long now = clockMillis.getAsLong();
         if (moving.size() >= MAX_IN_FLIGHT
                 || moving.contains(process)
@@ -91,8 +95,11 @@ public final class SiteDetachment {
         }
         moving.add(process);
         retryAtMillis.put(process, now + RETRY_MILLIS);
-        LOG.info(LogEvent.MOVE_DECIDED, "moving {} to its home node, because a site was detached", process);
-        CompletableFuture<?> unusedEnd = moves.move(process, process.home(), MoveOrder.automatic(MOTIVE))
+        LOG.info(LogEvent.MOVE_DECIDED, "{} {}", process, reason);
+        String person = inputs.partnerSites().orderedBy();
+        MoveOrder.Motive motive = new MoveOrder.Motive(
+                cause, person.isEmpty() ? reason : Activity.reasonWithPerson(reason, person), 0, 0);
+        CompletableFuture<?> unusedEnd = moves.move(process, process.home(), MoveOrder.automatic(motive))
                 .whenComplete((result, failed) -> moveEnded(process, result, failed));
     }
 

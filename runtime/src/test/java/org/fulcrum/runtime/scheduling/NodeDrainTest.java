@@ -85,7 +85,7 @@ class NodeDrainTest {
             "n1",
             () -> rows,
             () -> Parameters.DEFAULT,
-            new PartnerSites("a", List.of(), false, Set::of),
+            new PartnerSites("a", List.of(), false, () -> PartnerSites.Orders.NONE),
             new PeerEstimates(() -> System.nanoTime() / 1_000_000));
 
     private NodeDrain newDrain() {

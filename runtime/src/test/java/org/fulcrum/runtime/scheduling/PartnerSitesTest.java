@@ -18,7 +18,11 @@ class PartnerSitesTest {
     private Set<String> detached = Set.of();
 
     private PartnerSites partnerSites(boolean acceptsAllSites, String... partners) {
-        return new PartnerSites("a", List.of(partners), acceptsAllSites, () -> detached);
+        return new PartnerSites(
+                "a",
+                List.of(partners),
+                acceptsAllSites,
+                () -> new PartnerSites.Orders(detached, Optional.empty(), Optional.empty(), ""));
     }
 
     private static MemberTable.Row<NodeReport> node(String name, String site) {

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +61,11 @@ class PlacementTest {
     private volatile String refusalCode = "no-memory";
     private volatile Parameters parameters = policy("manual");
     private final BalanceInputs inputs = new BalanceInputs(
-            "n1", () -> rows, () -> parameters, new PartnerSites("a", List.of(), false, Set::of), estimates);
+            "n1",
+            () -> rows,
+            () -> parameters,
+            new PartnerSites("a", List.of(), false, () -> PartnerSites.Orders.NONE),
+            estimates);
     private final Placement placement =
             new Placement(inputs, engine, new ProcessSender(new Orders(), estimates), placementNanos::get);
 

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.api.CallTraffic;
@@ -58,7 +57,11 @@ class SteeringTest {
 
     private BalanceInputs inputs() {
         return new BalanceInputs(
-                "n1", () -> rows, () -> parameters, new PartnerSites("a", List.of(), false, Set::of), estimates);
+                "n1",
+                () -> rows,
+                () -> parameters,
+                new PartnerSites("a", List.of(), false, () -> PartnerSites.Orders.NONE),
+                estimates);
     }
 
     private Steering steering(Optional<DecisionListener> listener) {

@@ -3,8 +3,12 @@ package org.fulcrum.views.activity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -14,6 +18,8 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.decisions.ReasonText;
 import org.fulcrum.views.kit.MoveProgress;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.JobEntry;
+import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.OutageText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 
@@ -54,14 +60,53 @@ public final class ActivityModel {
         }
     }
 
-    /** Returns one row per move and per death in the snapshot, newest first. */
+    /** The names of the programs and jobs that have moved, by the key of their row. They may have ended since. */
+    private final Map<String, String> names = new HashMap<>();
+
+    private final GuestVisits visits = new GuestVisits();
+
+    /** Returns one row per move, guest of another site and death, newest first. Repeated failures share a row. */
     public List<Row> rows(SnapshotIndex cluster) {
         ClusterSnapshot snapshot = cluster.snapshot();
-        return Stream.concat(
-                        snapshot.activities().stream().map(move -> row(move, cluster)),
+        Map<Object, List<Activity>> alike = snapshot.activities().stream()
+                .collect(Collectors.groupingBy(ActivityModel::likeness, LinkedHashMap::new, Collectors.toList()));
+        names.keySet()
+                .retainAll(
+                        snapshot.activities().stream().map(ActivityModel::key).collect(Collectors.toSet()));
+        return Stream.of(
+                        alike.values().stream().map(moves -> row(moves.getFirst(), moves.size(), cluster)),
+                        visits.update(cluster).stream().map(change -> row(change, cluster)),
                         snapshot.losses().stream().map(loss -> row(loss, snapshot.takenAt())))
+                .flatMap(part -> part)
                 .sorted(Comparator.comparingLong(Row::ageMillis))
                 .toList();
+    }
+
+    private static String key(Activity move) {
+        return move.process().home() + "#" + move.id();
+    }
+
+    private static Object likeness(Activity move) {
+        return move.result()
+                .filter(result -> !result.succeeded())
+                .<Object>map(result -> List.of(move.process(), NodeWords.withoutNumbers(result.describe())))
+                .orElse(key(move));
+    }
+
+    private static Row row(GuestVisits.Change change, SnapshotIndex cluster) {
+        String home = change.guest().home();
+        return new Row(
+                change.toString(),
+                State.SUCCEEDED,
+                "guest  " + change.guest(),
+                change.hasArrived() ? home + " → " + change.node() : change.node() + " →",
+                1,
+                "a guest of " + cluster.siteOf(home).map(site -> "site " + site).orElse("another site")
+                        + (change.hasArrived() ? " has arrived" : " has left or ended"),
+                Math.max(
+                        0,
+                        Duration.between(change.time(), cluster.snapshot().takenAt())
+                                .toMillis()));
     }
 
     private static Row row(NodeLoss loss, Instant now) {
@@ -77,18 +122,30 @@ public final class ActivityModel {
                 Math.max(0, Duration.between(loss.since(), now).toMillis()));
     }
 
-    private static Row row(Activity move, SnapshotIndex cluster) {
+    private Row row(Activity move, int count, SnapshotIndex cluster) {
         Optional<ProcessSnapshot> program = cluster.snapshot().process(move.process());
+        Optional<JobEntry> job = move.job().flatMap(cluster.jobs()::job);
         Optional<String> lostWith = Optional.ofNullable(cluster.lostPrograms().get(move.process()));
+        job.map(JobEntry::shortName)
+                .or(() -> program.filter(_ -> move.job().isEmpty())
+                        .map(p -> Formats.shortCommand(p.command(), COMMAND_CHARACTERS)))
+                .filter(name -> !name.isBlank())
+                .ifPresent(name -> names.put(key(move), name + "  "));
+        boolean stillRuns =
+                move.job().isPresent() ? job.filter(JobEntry::hasEnded).isEmpty() : program.isPresent();
         return new Row(
-                move.process().home() + "#" + move.id(),
-                lostWith.isPresent() ? State.LOST : state(move.result(), program.isPresent()),
-                program.map(p -> Formats.shortCommand(p.command(), COMMAND_CHARACTERS) + "  ")
-                                .orElse("")
-                        + move.process(),
+                key(move),
+                lostWith.isPresent() ? State.LOST : state(move.result(), stillRuns),
+                names.getOrDefault(key(move), "")
+                        + move.job()
+                                .filter(_ -> job.isEmpty())
+                                .orElse(job.isPresent() ? "" : move.process().toString()),
                 move.from() + " → " + move.to(),
                 move.result().isPresent() ? 1 : MoveProgress.fraction(move),
-                lostWith.map(node -> "lost with " + node + "; before that ").orElse("") + detail(move),
+                (count > 1 ? count + " times " : "")
+                        + lostWith.map(node -> "lost with " + node + "; before that ")
+                                .orElse("")
+                        + detail(move),
                 move.ageMillis());
     }
 
@@ -106,6 +163,9 @@ public final class ActivityModel {
     /** Returns the progress or the result of a move. Adds the reason if a node ordered the move automatically. */
     private static String detail(Activity activity) {
         String state = activity.result().map(Formats::result).orElseGet(() -> MoveProgress.text(activity));
+        if (activity.job().isPresent()) {
+            return "new home; " + state;
+        }
         if (activity.reason().isEmpty()) {
             return state;
         }

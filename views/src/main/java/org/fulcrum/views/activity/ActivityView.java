@@ -32,6 +32,8 @@ public final class ActivityView extends VBox {
     private final ActivityModel model = new ActivityModel();
     private final ObservableList<Row> rows = FXCollections.observableArrayList();
     private final Label title = Controls.label("section-title", "Activity");
+    private final Label hint = Controls.label(
+            "drag-hint", "Drag a job or a program onto another node to move it. F1 explains the colours and keys.");
     private List<Object> shownContent = List.of();
 
     /** Creates an empty list. */
@@ -42,13 +44,18 @@ public final class ActivityView extends VBox {
         list.setId("activity-list");
         list.setCellFactory(view -> new RowCell());
         list.setFixedCellSize(ROW_HEIGHT);
-        Label emptyText = Controls.label(
-                "placeholder-text", "No moves yet. Drag a program onto another node, or focus it and press M.");
+        Label emptyText = Controls.label("placeholder-text", "No moves yet.");
         list.setPlaceholder(emptyText);
         list.setAccessibleText("moves, newest first");
         VBox.setVgrow(list, Priority.ALWAYS);
 
-        getChildren().addAll(title, list);
+        hint.setId("drag-hint");
+        getChildren().addAll(Controls.row(title, Controls.space(), hint), list);
+    }
+
+    /** Shows or hides the hint that chips can be dragged. */
+    public void showHint(boolean isWanted) {
+        hint.setVisible(isWanted);
     }
 
     /** Sets the number of rows that are visible without scrolling. */

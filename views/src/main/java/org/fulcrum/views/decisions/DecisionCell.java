@@ -113,6 +113,7 @@ final class DecisionCell extends ListCell<Row> {
         pseudoClassStateChanged(OUTDATED, !row.outdated().isEmpty());
         done.setVisible(row.done());
         apply.setVisible(!row.moving() && !row.done());
+        apply.setDisable(row.refusal().isPresent());
         apply.setId("apply-" + row.process().home() + "-" + row.process().pid());
         progress.setVisible(row.moving());
         progress.setProgress(row.moving() ? ProgressBar.INDETERMINATE_PROGRESS : 0);

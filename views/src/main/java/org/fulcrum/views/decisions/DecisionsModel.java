@@ -2,9 +2,11 @@ package org.fulcrum.views.decisions;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.views.kit.data.AutomationText;
 import org.fulcrum.views.kit.data.Formats;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts the shown recommendations to rows of text. Does not use JavaFX. */
 final class DecisionsModel {
     private static final double MILLIS_PER_SECOND = 1_000;
+    private static final long MIN_PLANNED_BYTES = 16L << 20;
 
     /**
      * One recommended move, as text for one row.
@@ -30,6 +33,7 @@ final class DecisionsModel {
      * @param moving whether the process is already moving or has been ordered to move
      * @param done whether the program has arrived on the target
      * @param outdated why the recommendation cannot be applied any more; else empty
+     * @param refusal why the role of the user forbids the move
      */
     record Row(
             Recommendation move,
@@ -42,7 +46,8 @@ final class DecisionsModel {
             boolean expanded,
             boolean moving,
             boolean done,
-            String outdated) {
+            String outdated,
+            Optional<String> refusal) {
         ProcessKey process() {
             return move.process();
         }
@@ -85,8 +90,10 @@ final class DecisionsModel {
     private Row row(Recommendation r) {
         boolean done = Optional.ofNullable(cluster)
                 .flatMap(latest -> latest.snapshot().process(r.process()).filter(p -> !latest.isLost(p)))
-                .filter(program -> program.node().equals(r.to()))
+                .filter(arrived -> arrived.node().equals(r.to()))
                 .isPresent();
+        Optional<ProcessSnapshot> program =
+                Optional.ofNullable(cluster).flatMap(latest -> latest.snapshot().process(r.process()));
         boolean moving = !done && commands.isMoving(r.process());
         return new Row(
                 r,
@@ -94,12 +101,17 @@ final class DecisionsModel {
                 r.from() + " → " + r.to(),
                 "It " + r.cause(),
                 gain(r.gainSeconds()),
-                Formats.bytes(r.bytes()),
+                // A node plans with a min size, which is far too large for a small program.
+                Formats.bytes(program.map(ProcessSnapshot::residentBytes)
+                        .filter(bytes -> bytes > 0 && r.bytes() == MIN_PLANNED_BYTES)
+                        .orElse(r.bytes())),
                 r.reasons(),
                 expanded.contains(r.process()),
                 moving,
                 done,
-                done || moving ? "" : recommendations.whyOutdated(r).orElse(""));
+                done || moving ? "" : recommendations.whyOutdated(r).orElse(""),
+                program.flatMap(
+                        known -> Objects.requireNonNull(cluster).access().refusalForProgramsOf(known.user())));
     }
 
     private static String gain(double seconds) {

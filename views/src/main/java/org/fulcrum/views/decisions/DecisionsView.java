@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** List of recommended moves. Enter or the Apply button orders a move. Space shows or hides its reasons. */
 public final class DecisionsView extends VBox implements Screen {
+    private static final String KEYS = "Arrow keys choose, Enter applies, Space shows the reasons";
+
     private final SteadyRecommendations recommendations;
     private final DecisionsModel model;
     private final DecisionsController controller;
@@ -31,8 +33,9 @@ public final class DecisionsView extends VBox implements Screen {
     private final ListView<Row> list = new ListView<>(rows);
     private final Label title = Controls.label("section-title");
     private final Label automationText = Controls.label("caption");
+    private final Label held = Controls.label("screen-warning", "Paused while you point at a row");
     private final Label emptyText = Controls.label("placeholder-text");
-    private final Label keys = Controls.label("caption", "Arrow keys choose, Enter applies, Space shows the reasons");
+    private final Label keys = Controls.label("caption");
 
     /** Creates a view of the recommendations of a window. The window passes each snapshot to them first. */
     public DecisionsView(SteadyRecommendations recommendations, ProgramCommands commands, Notice.Board notices) {
@@ -46,7 +49,10 @@ public final class DecisionsView extends VBox implements Screen {
         emptyText.setId("decisions-nothing");
         emptyText.setWrapText(true);
         title.setMinWidth(USE_PREF_SIZE);
-        HBox head = new HBox(16, title, automationText);
+        HBox head = new HBox(16, title, automationText, Controls.space(), held);
+        held.setId("decisions-held");
+        held.setMinWidth(USE_PREF_SIZE);
+        held.setVisible(false);
         head.setAlignment(Pos.BASELINE_LEFT);
         prepareList();
         getChildren().addAll(head, list, keys);
@@ -57,8 +63,11 @@ public final class DecisionsView extends VBox implements Screen {
         list.setId("decisions-list");
         list.setAccessibleText("recommended moves");
         list.setPlaceholder(emptyText);
-        list.setCellFactory(view -> new DecisionCell(this::apply, this::toggle));
-        list.hoverProperty().subscribe((before, over) -> recommendations.hold(over && !rows.isEmpty()));
+        list.setCellFactory(view -> {
+            DecisionCell cell = new DecisionCell(this::apply, this::toggle);
+            cell.hoverProperty().subscribe((before, over) -> hold());
+            return cell;
+        });
         VBox.setVgrow(list, Priority.ALWAYS);
         list.addEventFilter(KeyEvent.KEY_PRESSED, event -> {
             switch (event.getCode()) {
@@ -90,9 +99,16 @@ public final class DecisionsView extends VBox implements Screen {
     public void show(SnapshotIndex cluster) {
         model.apply(cluster);
         render();
-        if (list.isHover()) {
-            recommendations.hold(!rows.isEmpty());
-        }
+        hold();
+    }
+
+    /** Keeps the rows in their places while the pointer is on one of them. */
+    private void hold() {
+        boolean isOnRow = list.isHover()
+                && list.lookupAll(".decision-cell").stream()
+                        .anyMatch(part -> part.isHover() && part instanceof DecisionCell cell && !cell.isEmpty());
+        recommendations.hold(isOnRow);
+        held.setVisible(isOnRow);
     }
 
     private void render() {
@@ -111,6 +127,11 @@ public final class DecisionsView extends VBox implements Screen {
         automationText.setText(model.automationText());
         emptyText.setText(model.emptyText());
         keys.setVisible(!latest.isEmpty());
+        keys.setText(latest.stream()
+                .flatMap(row -> row.refusal().stream())
+                .findFirst()
+                .map(cause -> "A move " + cause)
+                .orElse(KEYS));
     }
 
     /**

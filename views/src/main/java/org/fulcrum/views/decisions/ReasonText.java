@@ -1,7 +1,7 @@
 package org.fulcrum.views.decisions;
 
 import java.util.regex.Pattern;
-import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.views.kit.data.NodeWords;
 
 /** Translates the reasons that nodes give for a move into the words of administrators. */
 public final class ReasonText {
@@ -19,6 +19,6 @@ public final class ReasonText {
         text = PACE.matcher(text).replaceAll("expected speed $1 here, $2 there (1 is a reference processor)");
         text = LOAD.matcher(text).replaceAll("$1 of $2 processors wanted, speed $3");
         text = PROCESS.matcher(text).replaceAll(word -> word.group(1) == null ? "program" : "programs");
-        return PlainText.of(text.replace("the move costs", "the move takes"));
+        return NodeWords.of(text.replace("the move costs", "the move takes"));
     }
 }

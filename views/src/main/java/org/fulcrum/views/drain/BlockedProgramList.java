@@ -1,10 +1,14 @@
 package org.fulcrum.views.drain;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
 import javafx.scene.control.Label;
 import javafx.scene.layout.VBox;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.NodeWords;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
@@ -14,6 +18,7 @@ import org.kordamp.ikonli.javafx.FontIcon;
  */
 final class BlockedProgramList extends VBox {
     private static final int MAX_ROWS = 4;
+    private static final int MAX_CHARACTERS = 180;
 
     BlockedProgramList() {
         super(4);
@@ -26,7 +31,11 @@ final class BlockedProgramList extends VBox {
      * number of the rest.
      */
     void show(List<ProgramRow> programs) {
-        List<ProgramRow> staying = programs.stream().filter(ProgramRow::blocked).toList();
+        List<List<ProgramRow>> staying = List.copyOf(programs.stream()
+                .filter(ProgramRow::blocked)
+                .collect(Collectors.groupingBy(
+                        row -> NodeWords.withoutNumbers(row.state()), LinkedHashMap::new, Collectors.toList()))
+                .values());
         getChildren()
                 .setAll(Controls.lines(
                         staying,
@@ -36,10 +45,14 @@ final class BlockedProgramList extends VBox {
         setVisible(!staying.isEmpty());
     }
 
-    private static Label line(ProgramRow row) {
+    /** Returns one line for all programs that stay for the same reason. */
+    private static Label line(List<ProgramRow> alike) {
+        ProgramRow row = alike.getFirst();
         FontIcon icon = new FontIcon(Feather.ALERT_TRIANGLE);
         icon.getStyleClass().add("stays-icon");
-        Label line = label(row.process() + " " + row.state());
+        Label line = label(row.process()
+                + (alike.size() > 1 ? " and " + (alike.size() - 1) + " more, each " : " ")
+                + PlainText.shortened(row.state(), MAX_CHARACTERS));
         line.setGraphic(icon);
         return line;
     }

@@ -5,7 +5,6 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;
-import org.fulcrum.views.kit.data.NodeCommands;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.plan.PlanController;
 
@@ -13,7 +12,7 @@ import org.fulcrum.views.plan.PlanController;
  * Handles the user's actions in the drain pane. Asks a node for its drain plan. Sends orders to cordon the node, to
  * drain it, or to let it take processes again.
  */
-public final class DrainController extends PlanController implements NodeCommands {
+public final class DrainController extends PlanController {
     private final Operator operator;
     private final DrainModel model;
     private final Executor fxThread;
@@ -44,12 +43,12 @@ public final class DrainController extends PlanController implements NodeCommand
         }
     }
 
-    @Override
+    /** Opens the pane that explains what cordoning a node means, and asks for a reason. */
     public void cordon(String node) {
         openPane(node, false);
     }
 
-    @Override
+    /** Opens the pane with the plan or the progress of a drain. */
     public void drain(String node) {
         openPane(node, true);
     }
@@ -100,7 +99,7 @@ public final class DrainController extends PlanController implements NodeCommand
         orderForSubject(this::acceptProcesses);
     }
 
-    @Override
+    /** Orders a node to take processes again. */
     public void acceptProcesses(String node) {
         sendOrder(node, NodeAvailability.Order.OPEN, "");
     }

@@ -25,7 +25,7 @@ final class DrainText {
         return switch (model.stage()) {
             case CORDONING -> node + " will take no more programs. Its current programs stay.";
             case CORDONED -> node + " takes no programs. Its current programs stay.";
-            case PLANNING -> plan(model.plan(), node);
+            case PLANNING -> model.refusal().isPresent() ? "You may not drain " + node + "." : plan(model.plan(), node);
             case DRAINING -> progress(model.progress(), node);
             case DRAINED -> "Nothing runs on " + node + " any more.";
             case DOWN -> node + " gives no answer, so it cannot be drained or cordoned.";

@@ -27,7 +27,7 @@ public final class DrainView extends PlanView {
     private final DrainModel model;
     private final DrainController controller;
     private final AvailabilityBadge badge = new AvailabilityBadge();
-    private final Label stateDescription = label("drain-word", "caption");
+    private final Label stateDescription = Controls.paragraph("drain-word", "caption");
     private final SwitchOffLabel switchOff = new SwitchOffLabel("drain-switch-off");
     private final ProgramTable programs = new ProgramTable();
     private final BlockedProgramList blockedPrograms = new BlockedProgramList();

@@ -7,12 +7,12 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.views.kit.MoveProgress;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.NodeWords;
 
 /**
  * One program in the drain pane, as one row of a table.
@@ -38,7 +38,7 @@ public record ProgramRow(ProcessKey process, String command, long bytes, String 
                         s.process(),
                         Formats.program(s.command(), COMMAND_CHARACTERS),
                         UNKNOWN_BYTES,
-                        "stays: " + PlainText.of(s.reason()),
+                        "stays: " + NodeWords.cause(s.reason()),
                         true)));
         return rows;
     }
@@ -58,7 +58,7 @@ public record ProgramRow(ProcessKey process, String command, long bytes, String 
         Optional<String> stuck = failureReason(process.key(), availability);
         return new ProgramRow(
                 process.key(),
-                Formats.program(process.command(), COMMAND_CHARACTERS),
+                Formats.program(process, COMMAND_CHARACTERS),
                 process.residentBytes(),
                 move.or(() -> stuck).orElse("waiting to leave"),
                 move.isEmpty() && stuck.isPresent());
@@ -73,8 +73,7 @@ public record ProgramRow(ProcessKey process, String command, long bytes, String 
         String prefix = key + ": ";
         return availability.stuck().stream()
                 .filter(line -> line.startsWith(prefix))
-                .map(line -> "could not leave so far: "
-                        + PlainText.of(line.substring(prefix.length())).replaceFirst("^refused: ", ""))
+                .map(line -> "could not leave so far: " + NodeWords.cause(line.substring(prefix.length())))
                 .findFirst();
     }
 }

@@ -5,6 +5,7 @@ import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.decisions.ReasonText;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.RowMark;
 
 /** Texts that describe an event. */
@@ -26,12 +27,19 @@ public final class EventText {
     private static String program(ClusterEvent event) {
         String key =
                 event.process().map(process -> PlainText.of(process.toString())).orElse("");
-        return event.command().isBlank() ? key : Formats.shortCommand(event.command(), COMMAND_CHARACTERS) + "  " + key;
+        return event.command().isBlank()
+                ? (event.user().isEmpty() && event.kind() == ClusterEvent.Kind.MOVE ? "guest " : "") + key
+                : Formats.shortCommand(event.command(), COMMAND_CHARACTERS) + "  " + key;
     }
 
     /** Returns the program of an event. For an event about no program, returns what happened. */
     static String subject(ClusterEvent event) {
         return event.process().isPresent() ? program(event) : PlainText.of(event.detail());
+    }
+
+    /** Returns what happened, without repeating the result. */
+    static String detail(ClusterEvent event) {
+        return NodeWords.cause(event.detail());
     }
 
     /** Returns the person or the node that gave the order; empty if nobody did. */
@@ -66,7 +74,7 @@ public final class EventText {
         return Formats.time(event.time().toInstant(), zone) + "  "
                 + event.kind().word() + " " + node(event) + ", "
                 + event.result().word()
-                + (event.detail().isEmpty() ? "" : ": " + PlainText.of(event.detail()))
+                + (event.detail().isEmpty() ? "" : ": " + detail(event))
                 + "\n"
                 + (part("Program", event.process().map(key -> key + " ").orElse("") + event.command())
                                 + part("Owner", event.user())

@@ -18,7 +18,6 @@ import javafx.scene.layout.VBox;
 import javafx.stage.FileChooser;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
-import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Screen;
 import org.fulcrum.views.kit.data.BackgroundUpdate;
@@ -46,7 +45,12 @@ public final class EventsView extends VBox implements Screen {
     }
 
     /** Filtered events, with the value of {@link EventsView#choice} when the filtering began. */
-    private record Result(IndexedRows<ClusterEvent> rows, int total, int choice) {}
+    private record Result(
+            List<ClusterEvent> matching,
+            RepeatedEvents folded,
+            IndexedRows<ClusterEvent> rows,
+            int total,
+            int choice) {}
 
     private final SteadyTable<ClusterEvent> table = new SteadyTable<>("event-table", EventText::mark);
     private final FilterField filter = new FilterField("event-filter", "Node, program, person or reason", table);
@@ -62,6 +66,7 @@ public final class EventsView extends VBox implements Screen {
     private final EventExporter exporter;
     private final BackgroundUpdate<Result> update;
     private @Nullable Result waiting;
+    private @Nullable Result shownResult;
 
     /** Counts the user's changes of the filters. These changes replace the rows also under the pointer. */
     private int choice;
@@ -98,8 +103,11 @@ public final class EventsView extends VBox implements Screen {
         table.addWideColumn("Program or event", 170, EventText::subject);
         table.addColumn("Asked by", 150, EventText::askedBy);
         table.addWideColumn("Reason", 144, EventText::reason);
-        table.addColumn("Result", 72, event -> event.result().word());
-        table.addWideColumn("Details", 220, event -> PlainText.of(event.detail()))
+        table.addColumn(
+                "Result",
+                92,
+                event -> shownResult == null ? "" : shownResult.folded().result(event));
+        table.addWideColumn("Details", 220, EventText::detail)
                 .visibleProperty()
                 .bind(table.widthProperty().greaterThanOrEqualTo(WIDE));
         table.onSelection(this::showSelection);
@@ -157,7 +165,7 @@ public final class EventsView extends VBox implements Screen {
 
     /** Exports the shown events, oldest first like {@code fulcrum events}. */
     private void export(EventExporter.Format format) {
-        List<ClusterEvent> events = table.rows().list().reversed();
+        List<ClusterEvent> events = shownResult == null ? List.of() : shownResult.matching();
         FileChooser chooser = new FileChooser();
         chooser.setTitle("Export " + Formats.quantity(events.size(), "event"));
         chooser.setInitialFileName("fulcrum-events-" + LocalDate.now(clock) + "." + format.extension());
@@ -186,8 +194,12 @@ public final class EventsView extends VBox implements Screen {
                 kind.getValue().value(),
                 clock.instant().minus(period.getValue().value()));
         int current = choice;
-        return () ->
-                new Result(new IndexedRows<>(chosen.apply(events).reversed(), event -> event), events.size(), current);
+        return () -> {
+            List<ClusterEvent> matching = chosen.apply(events);
+            RepeatedEvents folded = RepeatedEvents.of(matching.reversed());
+            return new Result(
+                    matching, folded, new IndexedRows<>(folded.events(), event -> event), events.size(), current);
+        };
     }
 
     private void showResult(Result result) {
@@ -202,11 +214,12 @@ public final class EventsView extends VBox implements Screen {
         waiting = held ? result : null;
         if (!held) {
             shownChoice = result.choice();
+            shownResult = result;
             table.show(result.rows());
             showSelection();
         }
         int shown = table.rows().list().size();
-        int matching = result.rows().list().size();
+        int matching = result.matching().size();
         int newer = held ? result.rows().positionOf(table.rows().keyAt(0)) : 0;
         exports.setDisable(shown == 0);
         count.setText((matching < result.total() ? Formats.count(matching) + " of " : "")

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import javafx.geometry.Pos;
 import javafx.scene.Node;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
@@ -37,6 +38,31 @@ public final class Controls {
         Label label = new Label(text);
         label.getStyleClass().add(styleClass);
         return label;
+    }
+
+    /** Returns an empty label whose text continues on the next line. */
+    public static Label paragraph(String id, String styleClass) {
+        Label label = label(styleClass);
+        label.setId(id);
+        label.setWrapText(true);
+        label.setMinHeight(Region.USE_PREF_SIZE);
+        return label;
+    }
+
+    /** Returns a button that keeps its width. */
+    public static Button button(String id, String text, Runnable action) {
+        Button button = new Button(text);
+        button.setId(id);
+        button.setMinWidth(Region.USE_PREF_SIZE);
+        button.setOnAction(event -> action.run());
+        return button;
+    }
+
+    /** Returns a row whose controls are centred vertically. */
+    public static HBox row(Node... parts) {
+        HBox row = new HBox(10, parts);
+        row.setAlignment(Pos.CENTER_LEFT);
+        return row;
     }
 
     /** Returns a button that has an icon instead of a text. Tooltip and screen reader use the description. */

@@ -32,7 +32,8 @@ public enum Theme {
                         sheet(colours),
                         sheet("fulcrum.css"),
                         sheet("overview.css"),
-                        sheet("screens.css"));
+                        sheet("screens.css"),
+                        sheet("panes.css"));
     }
 
     /** Returns the other theme. */

@@ -42,6 +42,7 @@ public final class Toasts extends VBox implements Notice.Board {
         toast.setAccessibleText(notice.tone().name().toLowerCase(Locale.ROOT) + ": " + PlainText.of(notice.text()));
         toast.setOnClose(event -> getChildren().remove(toast));
         notice.action().ifPresent(action -> toast.getPrimaryActions().setAll(button(action, toast)));
+        toast.setUserData(notice);
         getChildren().addFirst(toast);
         if (getChildren().size() > MAX_NOTICES) {
             getChildren().removeLast();
@@ -49,6 +50,11 @@ public final class Toasts extends VBox implements Notice.Board {
         if (notice.tone() != Notice.Tone.DANGER) {
             removeAfter(notice.tone() == Notice.Tone.WARNING ? WARNING_TIME : DISPLAY_TIME, toast);
         }
+    }
+
+    @Override
+    public void withdraw(Notice notice) {
+        getChildren().removeIf(toast -> notice.equals(toast.getUserData()));
     }
 
     private Button button(Notice.Action action, Notification toast) {

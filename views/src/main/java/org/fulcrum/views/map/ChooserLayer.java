@@ -1,11 +1,13 @@
 package org.fulcrum.views.map;
 
 import java.util.List;
+import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.ModalLayer;
 import org.fulcrum.views.map.model.MapController;
 import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.ProcessText;
 
 /** Layer on top of the screens that shows the list of nodes. */
 public final class ChooserLayer extends ModalLayer {
@@ -22,11 +24,37 @@ public final class ChooserLayer extends ModalLayer {
     public void chooseFor(List<ProcessKey> keys) {
         List<ProcessSnapshot> programs = controller.moves().movable(keys);
         if (!programs.isEmpty()) {
-            NodeChooser nodes = new NodeChooser(programs, model.targets(), controller, this::close, (node, result) -> {
-                close();
-                controller.orderMove(programs, node, result);
-            });
+            NodeChooser nodes = new NodeChooser(
+                    "Move " + ProcessText.shortName(programs) + " to",
+                    programs.getFirst().node(),
+                    model.targets(),
+                    (node, listener) -> controller.requestPreflight(programs, node, listener),
+                    this::close,
+                    (node, result) -> {
+                        close();
+                        controller.orderMove(programs, node, result);
+                    });
             open(nodes, nodes::takeFocus);
         }
+    }
+
+    /** Lets the user choose the new home of a job, and orders its move. */
+    public void chooseHome(String id) {
+        controller.moves().movableJob(id).ifPresent(job -> {
+            List<NodeSnapshot> local = model.targets().stream()
+                    .filter(node -> model.otherSite(node.name()).isEmpty())
+                    .toList();
+            NodeChooser nodes = new NodeChooser(
+                    "New home of " + job.shortName(),
+                    job.home(),
+                    local,
+                    (node, listener) -> controller.requestPreflight(job, node, listener),
+                    this::close,
+                    (node, result) -> {
+                        close();
+                        controller.orderMove(job, node, result);
+                    });
+            open(nodes, nodes::takeFocus);
+        });
     }
 }

@@ -12,11 +12,12 @@ import javafx.scene.input.MouseButton;
 import javafx.scene.input.MouseEvent;
 import javafx.scene.layout.Pane;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.map.cards.Chip;
+import org.fulcrum.views.map.cards.JobChip;
 import org.fulcrum.views.map.cards.ProcessChip;
 import org.fulcrum.views.map.cards.Viewport;
 import org.fulcrum.views.map.model.MapController;
 import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.model.ProcessText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,20 +74,25 @@ final class DragGesture {
     }
 
     /** Makes a chip draggable, together with the selection that it belongs to. */
-    void makeDraggable(ProcessChip chip) {
+    void makeDraggable(Chip chip) {
         chip.setOnDragDetected(event -> {
-            if (event.getButton() == MouseButton.PRIMARY
-                    && !model.showsPast()
-                    && controller.startDrag(model.groupOf(chip.key()))) {
+            if (event.getButton() == MouseButton.PRIMARY && !model.showsPast() && start(chip)) {
                 dragged(event);
             }
             event.consume();
         });
     }
 
+    private boolean start(Chip chip) {
+        return switch (chip) {
+            case ProcessChip process -> controller.startDrag(model.groupOf(process.key()));
+            case JobChip job -> controller.startJobDrag(job.jobId());
+        };
+    }
+
     /** Shows the ghost while the model contains a drag. */
     void render() {
-        model.drag().ifPresent(drag -> ghost.setText(ProcessText.shortName(drag.programs())));
+        model.drag().ifPresent(drag -> ghost.setText(drag.name()));
         if (model.drag().isEmpty()) {
             pointer = null;
             viewport.dragEnded();

@@ -8,6 +8,7 @@ import org.fulcrum.views.map.cards.NodeCard;
 import org.fulcrum.views.map.cards.VerdictPanel;
 import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.model.Preflight;
+import org.fulcrum.views.map.model.PreflightText;
 
 /** Shows the preflight result below the node under the mouse pointer, or above the node if there is no room below. */
 final class HoverVerdict {
@@ -29,7 +30,7 @@ final class HoverVerdict {
         Optional<Preflight> result = drag.flatMap(MapModel.Drag::preflight);
         panel.setVisible(target.isPresent() && result.isPresent());
         if (node.isPresent() && target.isPresent() && result.isPresent()) {
-            panel.show(result.get(), node.get());
+            panel.show(result.get(), node.get(), PreflightText.effect(drag.orElseThrow(), node.get()));
             place(overlay.sceneToLocal(target.get()));
         }
     }

@@ -33,22 +33,6 @@ final class LaneMenu extends MapMenu<LaneHeader> {
                 && model.site(header.site()).filter(site -> !site.local()).isPresent();
     }
 
-    @Override
-    boolean runCommand(LaneHeader header, KeyCode key) {
-        switch (key) {
-            case D -> commands.detach(header.site());
-            case A -> {
-                if (!attached(header.site())) {
-                    commands.attach(header.site());
-                }
-            }
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
     private boolean attached(String site) {
         return model.site(site).map(SiteSnapshot::attached).orElse(true);
     }
@@ -61,6 +45,6 @@ final class LaneMenu extends MapMenu<LaneHeader> {
                 "site-detach", attached ? "Detach…" : "Show what is left…", KeyCode.D, () -> commands.detach(site));
         MenuItem attach = item("site-attach", "Attach again", KeyCode.A, () -> commands.attach(site));
         attach.setDisable(attached);
-        return List.of(detach, attach);
+        return orders(model.access().refusalForPolicy(), List.of(detach, attach));
     }
 }

@@ -1,6 +1,8 @@
 package org.fulcrum.views.map;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javafx.geometry.Side;
 import javafx.scene.Node;
 import javafx.scene.control.ContextMenu;
@@ -14,8 +16,7 @@ import javafx.scene.input.MouseButton;
 import javafx.scene.input.MouseEvent;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.views.map.cards.CardPool;
-import org.fulcrum.views.map.cards.NodeCard;
+import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.map.cards.ProcessChip;
 import org.fulcrum.views.map.model.MapCommands;
 import org.fulcrum.views.map.model.MapModel;
@@ -33,20 +34,26 @@ final class MapKeys {
     private final MapModel model;
     private final MoveSender moves;
     private final MapCommands commands;
-    private final CardPool pool;
+    private final MapFocus focus;
     private final ContextMenu menu = new ContextMenu();
     private @Nullable ProcessKey anchor;
 
-    MapKeys(Node map, MapModel model, MoveSender moves, MapCommands commands, CardPool pool) {
+    MapKeys(Node map, MapModel model, MoveSender moves, MapCommands commands, MapFocus focus) {
         this.model = model;
         this.moves = moves;
         this.commands = commands;
-        this.pool = pool;
+        this.focus = focus;
         map.addEventHandler(KeyEvent.KEY_PRESSED, this::handleKey);
     }
 
     /** Adds selection and context menu to a chip. */
     void addTo(ProcessChip chip) {
+        chip.onCancel(() -> moves.cancel(chip.key()));
+        chip.addEventHandler(KeyEvent.KEY_PRESSED, event -> {
+            if (MapMenu.hasNoModifiers(event) && !model.showsPast() && runCommand(chip.key(), event.getCode())) {
+                event.consume();
+            }
+        });
         chip.addEventHandler(MouseEvent.MOUSE_PRESSED, event -> pressed(chip.key(), event));
         chip.addEventHandler(MouseEvent.MOUSE_CLICKED, event -> {
             // A press keeps the selection, because a drag may follow.
@@ -72,8 +79,11 @@ final class MapKeys {
     }
 
     private void pressed(ProcessKey key, MouseEvent event) {
-        List<ProcessKey> all =
-                columns().stream().flatMap(List::stream).map(ProcessChip::key).toList();
+        List<ProcessKey> all = focus.cards().stream()
+                .flatMap(card -> card.chips().stream())
+                .filter(ProcessChip.class::isInstance)
+                .map(chip -> ((ProcessChip) chip).key())
+                .toList();
         int from = anchor == null ? -1 : all.indexOf(anchor);
         int to = all.indexOf(key);
         if (event.isShiftDown() && from >= 0 && to >= 0) {
@@ -97,31 +107,58 @@ final class MapKeys {
                 .allMatch(program -> program.node().equals(program.key().home())));
         MenuItem undo = new MenuItem("Undo the last move");
         undo.setOnAction(event -> moves.undo());
-        menu.getItems()
-                .setAll(
-                        MapMenu.item(
-                                "chip-move",
-                                "Move to…",
-                                KeyCode.M,
-                                () -> commands.chooseNode().accept(keys)),
-                        MapMenu.item(
-                                "chip-best",
-                                "Move to the best node",
-                                KeyCode.B,
-                                () -> moves.move(keys, new Destination.Best())),
-                        home,
-                        new SeparatorMenuItem(),
-                        undo);
+        List<MenuItem> items = new ArrayList<>(List.of(
+                MapMenu.item(
+                        "chip-move",
+                        "Move to…",
+                        KeyCode.M,
+                        () -> commands.chooseNode().accept(keys)),
+                MapMenu.item(
+                        "chip-best",
+                        "Move to the best node",
+                        KeyCode.B,
+                        () -> moves.move(keys, new Destination.Best())),
+                home));
+        Optional<JobEntry> job = model.jobOf(keys.getFirst()).filter(_ -> keys.size() == 1);
+        job.ifPresent(own -> items.add(MapMenu.item(
+                "chip-job",
+                "Give its job a new home…",
+                KeyCode.J,
+                () -> commands.jobs().chooseHome(own.id()))));
+        if (keys.stream().anyMatch(model::isMoving)) {
+            items.add(MapMenu.item("chip-cancel", "Cancel the move", KeyCode.C, () -> cancel(keys)));
+        }
+        menu.getItems().setAll(MapMenu.orders(refusal(keys), items));
+        job.ifPresent(own -> menu.getItems()
+                .add(MapMenu.item(
+                        "chip-page",
+                        "Show the page of its job",
+                        KeyCode.I,
+                        () -> commands.jobs().showJob(own.id()))));
+        menu.getItems().addAll(new SeparatorMenuItem(), undo);
+    }
+
+    /** Returns why the user may give no order for any of the programs. */
+    private Optional<String> refusal(List<ProcessKey> keys) {
+        List<Optional<String>> refusals = model.processes(keys).stream()
+                .map(program -> model.access().refusalForProgramsOf(program.user()))
+                .toList();
+        return refusals.isEmpty() || refusals.contains(Optional.<String>empty())
+                ? Optional.empty()
+                : refusals.getFirst();
+    }
+
+    private void cancel(List<ProcessKey> keys) {
+        if (refusal(keys).isEmpty()) {
+            keys.stream().filter(model::isMoving).forEach(moves::cancel);
+        }
     }
 
     private void handleKey(KeyEvent event) {
         if (UNDO.match(event)) {
             moves.undo();
             event.consume();
-        } else if (MapMenu.hasNoModifiers(event)
-                && event.getTarget() instanceof ProcessChip chip
-                && (moveFocus(chip, event.getCode())
-                        || (!model.showsPast() && runCommand(chip.key(), event.getCode())))) {
+        } else if (MapMenu.hasNoModifiers(event) && focus.move(event.getTarget(), event.getCode())) {
             event.consume();
         }
     }
@@ -131,35 +168,14 @@ final class MapKeys {
             case M, ENTER -> commands.chooseNode().accept(model.groupOf(key));
             case H, DELETE -> moves.move(model.groupOf(key), new Destination.Home());
             case B -> moves.move(model.groupOf(key), new Destination.Best());
+            case C -> cancel(model.groupOf(key));
+            case J -> model.jobOf(key).ifPresent(job -> commands.jobs().chooseHome(job.id()));
+            case I -> model.jobOf(key).ifPresent(job -> commands.jobs().showJob(job.id()));
             case SPACE -> model.toggle(key);
             default -> {
                 return false;
             }
         }
         return true;
-    }
-
-    private boolean moveFocus(ProcessChip from, KeyCode code) {
-        int cards = code == KeyCode.LEFT ? -1 : code == KeyCode.RIGHT ? 1 : 0;
-        int rows = code == KeyCode.UP ? -1 : code == KeyCode.DOWN ? 1 : 0;
-        List<List<ProcessChip>> columns = code.isArrowKey() ? columns() : List.of();
-        for (int c = 0; c < columns.size(); c++) {
-            int r = columns.get(c).indexOf(from);
-            if (r >= 0) {
-                List<ProcessChip> next = columns.get(Math.clamp((long) c + cards, 0, columns.size() - 1));
-                next.get(Math.clamp((long) r + rows, 0, next.size() - 1)).requestFocus();
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns the chips of each card that has chips, in the order of the map. */
-    private List<List<ProcessChip>> columns() {
-        return model.cards().stream()
-                .flatMap(card -> pool.existing(card.name()).stream())
-                .map(NodeCard::chips)
-                .filter(chips -> !chips.isEmpty())
-                .toList();
     }
 }

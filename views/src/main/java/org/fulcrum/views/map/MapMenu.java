@@ -1,6 +1,8 @@
 package org.fulcrum.views.map;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import javafx.geometry.Side;
 import javafx.scene.Node;
 import javafx.scene.control.ContextMenu;
@@ -19,7 +21,7 @@ abstract class MapMenu<C extends Region> {
     void addTo(C control) {
         control.setOnContextMenuRequested(event -> showMenu(control, event));
         control.addEventHandler(KeyEvent.KEY_PRESSED, event -> {
-            if (control.isFocused() && hasMenu(control) && handleKey(control, event)) {
+            if (control.equals(event.getTarget()) && hasMenu(control) && handleKey(control, event)) {
                 event.consume();
             }
         });
@@ -32,7 +34,28 @@ abstract class MapMenu<C extends Region> {
     abstract List<MenuItem> items(C control);
 
     /** Runs the command of a key. Returns false if the key has no command. */
-    abstract boolean runCommand(C control, KeyCode key);
+    boolean runCommand(C control, KeyCode key) {
+        Optional<MenuItem> command = items(control).stream()
+                .filter(item -> item.getAccelerator() instanceof KeyCodeCombination keys && keys.getCode() == key)
+                .findFirst();
+        command.filter(item -> !item.isDisable()).ifPresent(MenuItem::fire);
+        return command.isPresent();
+    }
+
+    /**
+     * Returns items that give orders. If the role of the user forbids them, they are disabled, and one more item says
+     * why.
+     */
+    static List<MenuItem> orders(Optional<String> refusal, List<MenuItem> items) {
+        if (refusal.isEmpty()) {
+            return items;
+        }
+        MenuItem reason = new MenuItem("This " + refusal.get());
+        reason.setId("menu-refusal");
+        List<MenuItem> all = Stream.concat(items.stream(), Stream.of(reason)).toList();
+        all.forEach(item -> item.setDisable(true));
+        return all;
+    }
 
     private void showMenu(C control, ContextMenuEvent event) {
         if (!hasMenu(control)) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import javafx.animation.Animation;
 import javafx.animation.KeyFrame;
@@ -28,13 +29,16 @@ import javafx.scene.layout.StackPane;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.table.ListSync;
 import org.fulcrum.views.map.cards.CardGrid;
 import org.fulcrum.views.map.cards.CardPool;
+import org.fulcrum.views.map.cards.Chip;
 import org.fulcrum.views.map.cards.ChipSlots;
+import org.fulcrum.views.map.cards.JobChip;
 import org.fulcrum.views.map.cards.LaneHeader;
 import org.fulcrum.views.map.cards.NodeCard;
 import org.fulcrum.views.map.cards.ProcessChip;
@@ -50,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 /** Draws the map: one lane per site, and in each lane a card or a tile per node. */
 public final class MapView extends StackPane {
     private static final PseudoClass FITS = PseudoClass.getPseudoClass("fits");
+    private static final PseudoClass PAST = PseudoClass.getPseudoClass("past");
     private static final double PADDING = 12;
     private static final double SELECTED_CARD_WIDTH = 340;
 
@@ -74,6 +79,10 @@ public final class MapView extends StackPane {
     private final CardPool pool;
     private final DragGesture gesture;
     private final MapKeys keys;
+    private final MapFocus focus;
+    private final JobMenu jobMenu;
+    private final OpenJobPanel openJob;
+    private final Label pastBanner = Controls.label("past-banner");
     private final MapTools tools;
     private final NodeMenu<NodeCard> cardMenu;
     private final NodeMenu<TileGrid> tileMenu;
@@ -88,9 +97,12 @@ public final class MapView extends StackPane {
         this.commands = commands;
         this.palette = palette;
         this.clock = clock;
-        pool = new CardPool(model, this::newCard, this::newChip);
+        pool = new CardPool(model, this::newCard, this::newChip, this::newJobChip);
+        focus = new MapFocus(model, pool);
+        jobMenu = new JobMenu(model, controller.moves(), commands.jobs());
+        openJob = new OpenJobPanel(model, commands.jobs(), this::newMemberChip);
         gesture = new DragGesture(controller, model, overlay, viewport, this::nodeAt);
-        keys = new MapKeys(this, model, controller.moves(), commands, pool);
+        keys = new MapKeys(this, model, controller.moves(), commands, focus);
         tools = new MapTools(model, zoom -> zoom(zoom, selectedNode));
         cardMenu = new NodeMenu<>(model, controller, commands);
         tileMenu = new NodeMenu<>(model, controller, commands);
@@ -103,7 +115,11 @@ public final class MapView extends StackPane {
         selectedCard.setMaxSize(SELECTED_CARD_WIDTH, USE_PREF_SIZE);
         StackPane.setMargin(selectedCard, new Insets(PADDING, 2 * PADDING, PADDING, PADDING));
         prepareScrolling();
-        getChildren().addAll(scroll, selectedCard, overlay);
+        pastBanner.setId("past-banner");
+        pastBanner.setMouseTransparent(true);
+        pastBanner.setVisible(false);
+        StackPane.setAlignment(pastBanner, Pos.BOTTOM_CENTER);
+        getChildren().addAll(scroll, selectedCard, pastBanner, overlay);
         addEventHandler(KeyEvent.KEY_PRESSED, this::clearSelectionOnEscape);
         ageTimer.setCycleCount(Animation.INDEFINITE);
         sceneProperty().addListener((observed, left, entered) -> sceneChanged(left, entered));
@@ -113,6 +129,22 @@ public final class MapView extends StackPane {
     /** Returns the controls for zoom and order, which belong above the map. */
     public Node tools() {
         return tools;
+    }
+
+    /** Returns the list of the open job's processes, which belongs beside the map. */
+    public Node openJob() {
+        return openJob;
+    }
+
+    /** Gives the keyboard focus to the first card or to the tiles. */
+    public void takeFocus() {
+        if (!focus.enter()) {
+            model.lanes().stream()
+                    .map(lane -> lanes.get(lane.name()))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .ifPresent(lane -> lane.grid().requestFocus());
+        }
     }
 
     private void prepareScrolling() {
@@ -166,8 +198,11 @@ public final class MapView extends StackPane {
         }
         rendering = true;
         try {
-            Optional<ProcessKey> focused =
-                    getScene().getFocusOwner() instanceof ProcessChip chip ? Optional.of(chip.key()) : Optional.empty();
+            Optional<Chip> focused =
+                    getScene().getFocusOwner() instanceof Chip chip ? pool.chipWithId(chip.getId()) : Optional.empty();
+            Optional<NodeCard> focusedCard = focused.flatMap(chip -> focus.cards().stream()
+                    .filter(card -> card.chips().contains(chip))
+                    .findFirst());
             pool.beginUpdate(sinceSnapshotMillis());
             ListSync.sync(content.getChildren(), model.shown().isEmpty() ? List.of(placeholder) : sections());
             renderSelectedCard();
@@ -175,10 +210,24 @@ public final class MapView extends StackPane {
             tools.render();
             verdict.show(model.drag(), this::sceneBounds);
             gesture.render();
-            focused.flatMap(pool::existing).ifPresent(Node::requestFocus);
+            openJob.render();
+            renderPast();
+            // The focus follows a chip to another card. If the chip is gone, its card gets the focus.
+            focused.<Node>flatMap(chip -> pool.chipWithId(chip.getId()))
+                    .or(() -> focusedCard)
+                    .ifPresent(Node::requestFocus);
         } finally {
             rendering = false;
         }
+    }
+
+    private void renderPast() {
+        pseudoClassStateChanged(PAST, model.showsPast());
+        pastBanner.setVisible(model.showsPast());
+        model.shown()
+                .filter(_ -> model.showsPast())
+                .ifPresent(past -> pastBanner.setText("The map shows the past: "
+                        + Formats.time(past.snapshot().takenAt(), clock.getZone())));
     }
 
     private List<Node> sections() {
@@ -293,10 +342,23 @@ public final class MapView extends StackPane {
     }
 
     private ProcessChip newChip(ProcessKey key) {
+        ProcessChip chip = newMemberChip(key);
+        revealOnFocus(chip);
+        return chip;
+    }
+
+    private ProcessChip newMemberChip(ProcessKey key) {
         ProcessChip chip = new ProcessChip(key, palette);
         gesture.makeDraggable(chip);
-        revealOnFocus(chip);
         keys.addTo(chip);
+        return chip;
+    }
+
+    private JobChip newJobChip(JobKey job) {
+        JobChip chip = new JobChip(job, palette);
+        gesture.makeDraggable(chip);
+        revealOnFocus(chip);
+        jobMenu.addTo(chip);
         return chip;
     }
 

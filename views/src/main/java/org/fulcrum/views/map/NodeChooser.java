@@ -19,15 +19,12 @@ import javafx.scene.layout.Region;
 import javafx.scene.layout.VBox;
 import javafx.util.Subscription;
 import org.fulcrum.runtime.api.NodeSnapshot;
-import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.table.ListKeys;
 import org.fulcrum.views.map.cards.VerdictPanel;
-import org.fulcrum.views.map.model.MapController;
 import org.fulcrum.views.map.model.NodeText;
 import org.fulcrum.views.map.model.Preflight;
 import org.fulcrum.views.map.model.PreflightText;
-import org.fulcrum.views.map.model.ProcessText;
 import org.jspecify.annotations.Nullable;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
@@ -40,9 +37,9 @@ public final class NodeChooser extends VBox {
     private static final double ROW_HEIGHT = 46;
     private static final int MAX_ROWS = 6;
 
-    private final List<ProcessSnapshot> programs;
+    private final String currentNode;
     private final List<NodeSnapshot> nodes;
-    private final MapController controller;
+    private final BiConsumer<String, Consumer<Preflight>> check;
     private final boolean severalSites;
     private final Map<String, SimpleObjectProperty<Preflight>> results = new HashMap<>();
     private final TextField filter = new TextField();
@@ -51,19 +48,21 @@ public final class NodeChooser extends VBox {
     /**
      * Creates the list.
      *
+     * @param check asks for the preflight result of a node
      * @param onClose called when the user closes the list
      * @param onChoice called with the chosen node and the state of its preflight check at that time
      */
     NodeChooser(
-            List<ProcessSnapshot> programs,
+            String title,
+            String currentNode,
             List<NodeSnapshot> nodes,
-            MapController controller,
+            BiConsumer<String, Consumer<Preflight>> check,
             Runnable onClose,
             BiConsumer<String, Preflight> onChoice) {
         super(12);
-        this.programs = programs;
+        this.currentNode = currentNode;
         this.nodes = nodes;
-        this.controller = controller;
+        this.check = check;
         this.severalSites = nodes.stream().map(NodeSnapshot::site).distinct().count() > 1;
         getStyleClass().add("node-chooser");
         setId("node-chooser");
@@ -88,7 +87,7 @@ public final class NodeChooser extends VBox {
         filter.textProperty().subscribe(this::fill);
         getChildren()
                 .addAll(
-                        Controls.label("chooser-title", "Move " + ProcessText.shortName(programs) + " to"),
+                        Controls.label("chooser-title", title),
                         filter,
                         list,
                         Controls.label("caption", "Arrow keys choose, Enter moves, Escape closes"));
@@ -101,7 +100,7 @@ public final class NodeChooser extends VBox {
                 .toList();
         list.getItems().setAll(matching);
         matching.stream()
-                .filter(node -> !node.name().equals(programs.getFirst().node()))
+                .filter(node -> !node.name().equals(currentNode))
                 .findFirst()
                 .ifPresentOrElse(list.getSelectionModel()::select, list.getSelectionModel()::selectFirst);
     }
@@ -109,7 +108,7 @@ public final class NodeChooser extends VBox {
     private SimpleObjectProperty<Preflight> result(String node) {
         return results.computeIfAbsent(node, name -> {
             SimpleObjectProperty<Preflight> result = new SimpleObjectProperty<>(new Preflight.Checking());
-            controller.requestPreflight(programs, name, result::set);
+            check.accept(name, result::set);
             return result;
         });
     }

@@ -6,20 +6,20 @@ import java.util.Optional;
 import javafx.scene.Scene;
 import javafx.scene.control.MenuItem;
 import javafx.scene.input.KeyCode;
-import javafx.scene.input.KeyCodeCombination;
 import javafx.scene.input.MouseEvent;
 import javafx.scene.layout.Region;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.views.kit.data.NodeCommands;
+import org.fulcrum.views.map.cards.Chip;
 import org.fulcrum.views.map.cards.NodeControl;
-import org.fulcrum.views.map.cards.ProcessChip;
 import org.fulcrum.views.map.model.MapCommands;
 import org.fulcrum.views.map.model.MapController;
 import org.fulcrum.views.map.model.MapModel;
 
 /**
- * Menu of a node's card or tile. The D key drains the node, the C key cordons the node, the O key lets the node take
- * programs again, and the I key opens its screen. The X key dismisses the outage of a node.
+ * Menu of a node's card or tile. The P key prepares it for switching off, the D key drains the node, the C key cordons
+ * the node, the O key lets the node take programs again, and the I key opens its screen. The X key dismisses the outage
+ * of a node.
  */
 final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
     private final MapModel model;
@@ -36,14 +36,14 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
     void addTo(C control) {
         super.addTo(control);
         control.setAccessibleHelp(
-                "D drains the node, C cordons it, O lets it take programs again, I shows its details");
+                "P prepares the node for switching off, D drains it, C cordons it, O lets it take programs again, I shows its details");
         control.addEventHandler(MouseEvent.MOUSE_PRESSED, event -> focus(control));
     }
 
     /** A press on a chip also reaches its card, but then the focus stays on the chip. */
     private static void focus(Region control) {
         Scene scene = control.getScene();
-        if (scene != null && !(scene.getFocusOwner() instanceof ProcessChip chip && chip.isPressed())) {
+        if (scene != null && !(scene.getFocusOwner() instanceof Chip chip && chip.isPressed())) {
             control.requestFocus();
         }
     }
@@ -51,15 +51,6 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
     @Override
     boolean hasMenu(C control) {
         return !model.showsPast() && model.card(control.name()).isPresent();
-    }
-
-    @Override
-    boolean runCommand(C control, KeyCode key) {
-        Optional<MenuItem> command = items(control).stream()
-                .filter(item -> item.getAccelerator() instanceof KeyCodeCombination keys && keys.getCode() == key)
-                .findFirst();
-        command.filter(item -> !item.isDisable()).ifPresent(MenuItem::fire);
-        return command.isPresent();
     }
 
     @Override
@@ -71,7 +62,9 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
             if (site.isPresent()) {
                 items.add(otherSiteItem(node, site.get()));
             } else if (!card.isDown()) {
-                items.addAll(orders(node, card.node().availability()));
+                items.addAll(orders(
+                        model.access().refusalForNodes(),
+                        nodeOrders(node, card.node().availability())));
             }
             items.add(item(
                     "node-details",
@@ -79,7 +72,10 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
                     KeyCode.I,
                     () -> commands.showNode().accept(node)));
             if (card.loss().isPresent()) {
-                items.add(item("node-dismiss", "Dismiss its outage", KeyCode.X, () -> controller.dismiss(node)));
+                items.addAll(orders(
+                        model.access().refusalForNodes(),
+                        List.of(item(
+                                "node-dismiss", "Dismiss its outage", KeyCode.X, () -> controller.dismiss(node)))));
             }
         });
         return items;
@@ -92,7 +88,7 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
         return item;
     }
 
-    private List<MenuItem> orders(String node, NodeAvailability availability) {
+    private List<MenuItem> nodeOrders(String node, NodeAvailability availability) {
         NodeCommands nodes = commands.nodes();
         MenuItem drain = item(
                 "node-drain",
@@ -103,6 +99,10 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
         cordon.setDisable(!availability.isOpen());
         MenuItem open = item("node-open", "Take programs again", KeyCode.O, () -> nodes.acceptProcesses(node));
         open.setDisable(availability.isOpen());
-        return List.of(drain, cordon, open);
+        return List.of(
+                item("node-prepare", "Prepare for switching off…", KeyCode.P, () -> nodes.prepareSwitchOff(node)),
+                drain,
+                cordon,
+                open);
     }
 }

@@ -1,6 +1,8 @@
 package org.fulcrum.views.node;
 
 import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
 import javafx.css.PseudoClass;
 import javafx.geometry.Pos;
 import javafx.scene.control.Button;
@@ -26,6 +28,8 @@ final class NodeHeader extends VBox {
     private final Label facts = Controls.label("caption");
     private final Label state = Controls.label("node-state");
     private final SwitchOffLabel switchOff = new SwitchOffLabel("node-switch-off");
+    private final Button prepare = new Button("Prepare for switching off…");
+    private final Label refusal = Controls.label("caption");
     private final Button drain = new Button();
     private final Button cordon = new Button("Cordon…");
     private final Button open = new Button();
@@ -40,18 +44,20 @@ final class NodeHeader extends VBox {
         state.setWrapText(true);
         state.setMinHeight(USE_PREF_SIZE);
         prepare(drain, "node-screen-drain", () -> commands.drain(node));
+        prepare(prepare, "node-screen-prepare", () -> commands.prepareSwitchOff(node));
+        refusal.setId("node-screen-refusal");
         prepare(cordon, "node-screen-cordon", () -> commands.cordon(node));
         prepare(open, "node-screen-open", () -> commands.acceptProcesses(node));
-        Controls.collapseWhenHidden(dead, cordon, open);
+        Controls.collapseWhenHidden(dead, cordon, open, refusal);
         title.setMinWidth(USE_PREF_SIZE);
         dead.setMinWidth(USE_PREF_SIZE);
-        HBox first = new HBox(10, title, badge, dead, facts, open, cordon, drain);
+        HBox first = new HBox(10, title, badge, dead, facts, open, cordon, drain, prepare);
         first.setAlignment(Pos.CENTER_LEFT);
         facts.setPrefWidth(0);
         facts.setMaxWidth(Double.MAX_VALUE);
         HBox.setHgrow(facts, Priority.ALWAYS);
         setMinHeight(USE_PREF_SIZE);
-        getChildren().addAll(first, state, switchOff);
+        getChildren().addAll(first, state, switchOff, refusal);
     }
 
     private static void prepare(Button button, String id, Runnable action) {
@@ -82,8 +88,10 @@ final class NodeHeader extends VBox {
         open.setText(availability.state() == NodeAvailability.State.DRAINING ? "Stop draining" : "Take programs again");
         cordon.setVisible(availability.isOpen());
         open.setVisible(!availability.isOpen());
-        drain.setDisable(!status.takesOrders());
-        cordon.setDisable(!status.takesOrders());
-        open.setDisable(!status.takesOrders());
+        Optional<String> cause = status.cluster().access().refusalForNodes();
+        refusal.setText(cause.map(text -> "An order " + text).orElse(""));
+        refusal.setVisible(cause.isPresent());
+        List.of(prepare, drain, cordon, open)
+                .forEach(button -> button.setDisable(!status.takesOrders() || cause.isPresent()));
     }
 }

@@ -3,13 +3,17 @@ package org.fulcrum.views.overview;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
@@ -22,6 +26,7 @@ import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
 import org.fulcrum.views.kit.data.NameOrder;
+import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.map.model.Trouble;
@@ -43,6 +48,7 @@ final class Attention {
         SILENT,
         MEMORY,
         DRAIN,
+        DRAINED,
         SITE,
         RECOMMENDATION
     }
@@ -54,19 +60,33 @@ final class Attention {
      * @param subject node, site or program that the row is about; unique within a kind
      * @param text what is wrong
      * @param action the row's button; does what the text says, even if the cluster has changed since
+     * @param refusal why the role of the user forbids the action
      */
-    record Row(Kind kind, String subject, String text, Notice.Action action) {
+    record Row(Kind kind, String subject, String text, Notice.Action action, Optional<String> refusal) {
+        Row(Kind kind, String subject, String text, Notice.Action action) {
+            this(kind, subject, text, action, Optional.empty());
+        }
+
+        Row needing(Optional<String> cause) {
+            return new Row(kind, subject, text, action, cause);
+        }
+
         String id() {
-            return "attention-" + kind.name().toLowerCase(Locale.ROOT) + "-" + subject.replace(':', '-');
+            return idOf(kind, subject);
         }
     }
 
-    /** The first rows, and the number of all. */
-    record Findings(List<Row> rows, int count) {}
+    private static String idOf(Kind kind, String subject) {
+        return "attention-" + kind.name().toLowerCase(Locale.ROOT) + "-" + subject.replace(':', '-');
+    }
+
+    /** The first rows, the number of all, and the number of those that the user has acknowledged. */
+    record Findings(List<Row> rows, int count, int acknowledged) {}
 
     private final OverviewCommands commands;
     private final SteadyRecommendations recommendations;
     private final ZoneId zone;
+    private final Set<String> acknowledged = new HashSet<>();
 
     Attention(OverviewCommands commands, SteadyRecommendations recommendations, ZoneId zone) {
         this.commands = commands;
@@ -74,32 +94,72 @@ final class Attention {
         this.zone = zone;
     }
 
+    /** Hides a row until its cause has ended. */
+    void acknowledge(Row row) {
+        acknowledged.add(row.id());
+    }
+
+    void showAcknowledged() {
+        acknowledged.clear();
+    }
+
     Findings of(SnapshotIndex cluster) {
         // A large cluster can have hundreds of findings, and only those that are shown get a text.
-        List<Supplier<Row>> all = new ArrayList<>();
+        Map<String, Supplier<Row>> all = new LinkedHashMap<>();
+        Access access = cluster.access();
         List<NodeSnapshot> nodes = cluster.presentNodes();
         Map<String, List<ProcessKey>> lostWith = new TreeMap<>(NameOrder.INSTANCE);
         cluster.lostPrograms()
                 .forEach((key, node) -> lostWith.computeIfAbsent(node, name -> new ArrayList<>())
                         .add(key));
-        lostWith.forEach((node, keys) -> all.add(() -> lost(cluster, node, keys)));
+        lostWith.forEach((node, keys) -> all.put(idOf(Kind.LOST, node), () -> lost(cluster, node, keys)));
         cluster.snapshot().losses().stream()
                 .filter(loss -> !loss.back())
                 .sorted(Comparator.comparing(NodeLoss::silent))
-                .forEach(loss -> all.add(() -> down(loss)));
+                .forEach(loss -> all.put(
+                        idOf(loss.silent() ? Kind.SILENT : Kind.DEAD, loss.node()),
+                        () -> down(loss).needing(loss.silent() ? Optional.empty() : access.refusalForNodes())));
         nodes.stream()
                 .filter(node -> Trouble.of(node, Optional.empty()) == Trouble.SILENT)
-                .forEach(node -> all.add(() -> silent(node)));
+                .forEach(node -> all.put(idOf(Kind.SILENT, node.name()), () -> silent(node)));
         nodes.stream()
                 .filter(node -> Trouble.of(node, Optional.empty()) == Trouble.MEMORY)
-                .forEach(node -> all.add(() -> memory(cluster, node)));
+                .forEach(node -> all.put(idOf(Kind.MEMORY, node.name()), () -> memory(cluster, node)));
         nodes.stream()
                 .filter(node -> node.availability().state() == NodeAvailability.State.DRAINING
-                        && !node.availability().stuck().isEmpty())
-                .forEach(node -> all.add(() -> stuckDrain(node)));
-        cluster.snapshot().sites().stream().filter(Attention::isSilent).forEach(site -> all.add(() -> silent(site)));
-        recommendations.shown().forEach(move -> all.add(() -> recommended(move)));
-        return new Findings(all.stream().limit(MAX_ROWS).map(Supplier::get).toList(), all.size());
+                        && !NodeWords.failures(node.availability()).isEmpty())
+                .forEach(node -> all.put(idOf(Kind.DRAIN, node.name()), () -> stuckDrain(node)));
+        nodes.stream()
+                .filter(node -> node.availability().state() == NodeAvailability.State.DRAINED)
+                .forEach(node -> all.put(
+                        idOf(Kind.DRAINED, node.name()), () -> drained(node).needing(access.refusalForNodes())));
+        cluster.snapshot().sites().stream()
+                .filter(Attention::isSilent)
+                .forEach(site ->
+                        all.put(idOf(Kind.SITE, site.name()), () -> silent(site).needing(access.refusalForPolicy())));
+        recommendations
+                .shown()
+                .forEach(move -> all.put(
+                        idOf(Kind.RECOMMENDATION, move.process().toString()),
+                        () -> recommended(move).needing(refusal(cluster, move.process()))));
+        acknowledged.retainAll(all.keySet());
+        all.keySet().removeAll(acknowledged);
+        return new Findings(
+                all.values().stream().limit(MAX_ROWS).map(Supplier::get).toList(), all.size(), acknowledged.size());
+    }
+
+    private static Optional<String> refusal(SnapshotIndex cluster, ProcessKey key) {
+        return cluster.snapshot()
+                .process(key)
+                .flatMap(program -> cluster.access().refusalForProgramsOf(program.user()));
+    }
+
+    private Row drained(NodeSnapshot node) {
+        return new Row(
+                Kind.DRAINED,
+                node.name(),
+                node.name() + " is drained, and takes no programs",
+                new Notice.Action("Open it", () -> commands.open(node.name())));
     }
 
     private Row lost(SnapshotIndex cluster, String node, List<ProcessKey> keys) {
@@ -153,14 +213,29 @@ final class Attention {
         String text = stall >= Trouble.HIGH_STALL
                 ? node.name() + " waits for memory " + Formats.percent(100 * stall) + " of the time"
                 : node.name() + " has only " + Formats.bytes(node.memoryAvailableBytes()) + " of memory left";
+        // The node's own recommendation comes first, so that this row and Decisions propose the same move.
+        Optional<Recommendation> remedy = recommendations.shown().stream()
+                .filter(move -> move.from().equals(node.name()))
+                .max(Comparator.comparingLong(Recommendation::bytes));
+        if (remedy.isPresent()) {
+            Recommendation move = remedy.get();
+            return new Row(
+                            Kind.MEMORY,
+                            node.name(),
+                            text + "; move " + recommendations.program(move) + " to " + move.to(),
+                            new Notice.Action("Move it", () -> commands.apply(move)))
+                    .needing(refusal(cluster, move.process()));
+        }
         return cluster.programsOn(node.name()).stream()
+                .filter(program -> cluster.jobs().obstacle(program).isEmpty())
                 .max(Comparator.comparingLong(ProcessSnapshot::residentBytes))
                 .map(largest -> new Row(
-                        Kind.MEMORY,
-                        node.name(),
-                        text + "; " + name(largest.command(), largest.key()) + " holds "
-                                + Formats.bytes(largest.residentBytes()),
-                        new Notice.Action("Move it", () -> commands.moveToBestNode(largest.key()))))
+                                Kind.MEMORY,
+                                node.name(),
+                                text + "; " + name(largest.command(), largest.key()) + " holds "
+                                        + Formats.bytes(largest.residentBytes()),
+                                new Notice.Action("Move it", () -> commands.moveToBestNode(largest.key())))
+                        .needing(refusal(cluster, largest.key())))
                 .orElseGet(() -> new Row(
                         Kind.MEMORY,
                         node.name(),
@@ -176,8 +251,9 @@ final class Attention {
     }
 
     private Row stuckDrain(NodeSnapshot node) {
-        String reason =
-                PlainText.shortened(PlainText.of(node.availability().stuck().getFirst()), REASON_CHARACTERS);
+        String reason = PlainText.shortened(
+                NodeWords.of(NodeWords.failures(node.availability()).getFirst().replace("refused: ", "")),
+                REASON_CHARACTERS);
         return new Row(
                 Kind.DRAIN,
                 node.name(),

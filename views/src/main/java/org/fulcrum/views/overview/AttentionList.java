@@ -5,11 +5,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javafx.geometry.Pos;
 import javafx.scene.control.Button;
+import javafx.scene.control.Hyperlink;
 import javafx.scene.control.Label;
 import javafx.scene.control.ScrollPane;
+import javafx.scene.control.Tooltip;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
@@ -31,10 +34,16 @@ final class AttentionList extends VBox {
     private final FontIcon tick = new FontIcon(Feather.CHECK_CIRCLE);
     private final VBox list = new VBox();
     private final Map<String, RowView> views = new HashMap<>();
-    private Attention.Findings latest = new Attention.Findings(List.of(), 0);
+    private Attention.Findings latest = new Attention.Findings(List.of(), 0, 0);
+    private final Hyperlink acknowledged = new Hyperlink();
+    private final Consumer<Attention.Row> onAcknowledge;
 
-    AttentionList() {
+    AttentionList(Consumer<Attention.Row> onAcknowledge, Runnable onShowAll) {
         super(6);
+        this.onAcknowledge = onAcknowledge;
+        acknowledged.setId("attention-acknowledged");
+        acknowledged.setOnAction(event -> onShowAll.run());
+        Controls.collapseWhenHidden(acknowledged);
         setId("attention");
         getStyleClass().add("attention-list");
         title.setId("attention-title");
@@ -43,7 +52,7 @@ final class AttentionList extends VBox {
         scroll.setFitToWidth(true);
         scroll.setHbarPolicy(ScrollPane.ScrollBarPolicy.NEVER);
         VBox.setVgrow(scroll, Priority.ALWAYS);
-        getChildren().addAll(title, scroll);
+        getChildren().addAll(title, scroll, acknowledged);
         list.hoverProperty().addListener((observed, before, now) -> show(latest));
     }
 
@@ -56,6 +65,8 @@ final class AttentionList extends VBox {
     void show(Attention.Findings findings) {
         latest = findings;
         int shown = findings.rows().size();
+        acknowledged.setText("Show " + findings.acknowledged() + " acknowledged");
+        acknowledged.setVisible(findings.acknowledged() > 0);
         title.setText(
                 findings.count() > shown
                         ? "Needs attention (" + shown + " of " + Formats.count(findings.count()) + ")"
@@ -83,15 +94,26 @@ final class AttentionList extends VBox {
         view.text.setText(row.text());
         view.button.setText(row.action().label());
         view.button.setOnAction(event -> row.action().callback().run());
+        view.button.setDisable(row.refusal().isPresent());
+        view.reason.setText(row.refusal().map(cause -> "This " + cause).orElse(row.text()));
+        view.acknowledge.setOnAction(event -> onAcknowledge.accept(row));
         return view;
     }
 
     private static final class RowView extends HBox {
         private final Label text = Controls.label("attention-text");
         private final Button button = new Button();
+        private final Tooltip reason = Controls.tooltip("");
+        private final Button acknowledge;
 
         RowView(Attention.Row row) {
-            super(8);
+            super(6);
+            acknowledge = Controls.iconButton(
+                    "acknowledge-" + row.id(),
+                    new FontIcon(Feather.CHECK),
+                    "Acknowledge: hide this row until its cause has ended");
+            acknowledge.getStyleClass().setAll("acknowledge");
+            Tooltip.install(this, reason);
             setId(row.id());
             getStyleClass().addAll("attention-row", "kind-" + row.kind().name().toLowerCase(Locale.ROOT));
             setAlignment(Pos.CENTER_LEFT);
@@ -101,7 +123,7 @@ final class AttentionList extends VBox {
             HBox.setHgrow(text, Priority.ALWAYS);
             button.getStyleClass().add("small");
             button.setMinWidth(BUTTON_WIDTH);
-            getChildren().addAll(new FontIcon(icon(row.kind())), text, button);
+            getChildren().addAll(new FontIcon(icon(row.kind())), text, button, acknowledge);
         }
 
         private static Feather icon(Attention.Kind kind) {
@@ -110,6 +132,7 @@ final class AttentionList extends VBox {
                 case DEAD -> Feather.SERVER;
                 case MEMORY -> Feather.ALERT_TRIANGLE;
                 case DRAIN -> Feather.LOG_OUT;
+                case DRAINED -> Feather.POWER;
                 case SILENT, SITE -> Feather.WIFI_OFF;
                 case RECOMMENDATION -> Feather.COMPASS;
             };

@@ -29,6 +29,7 @@ final class FigureRow extends HBox {
     private final Clock clock;
     private final Executor fxThread;
     private final Map<String, Box> boxes = new HashMap<>();
+    private final RecentMoves recent = new RecentMoves();
     private List<ClusterSample> samples = List.of();
     private Instant nextRequest = Instant.MIN;
     private @Nullable SnapshotIndex shown;
@@ -60,7 +61,7 @@ final class FigureRow extends HBox {
         if (shown == null) {
             return;
         }
-        for (Figures.Figure figure : Figures.of(shown, samples)) {
+        for (Figures.Figure figure : Figures.of(shown, samples, recent)) {
             Box box = boxes.computeIfAbsent(figure.id(), id -> new Box(figure));
             if (box.getParent() == null) {
                 getChildren().add(box);

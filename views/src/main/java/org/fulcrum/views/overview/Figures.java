@@ -1,12 +1,9 @@
 package org.fulcrum.views.overview;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import org.fulcrum.runtime.api.ClusterSample;
-import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.kit.data.Formats;
@@ -36,7 +33,7 @@ final class Figures {
 
     private Figures() {}
 
-    static List<Figure> of(SnapshotIndex cluster, List<ClusterSample> lastHour) {
+    static List<Figure> of(SnapshotIndex cluster, List<ClusterSample> lastHour, RecentMoves recent) {
         List<NodeSnapshot> nodes = cluster.presentNodes();
         long dead = cluster.snapshot().losses().stream()
                 .filter(loss -> !loss.back() && !loss.silent())
@@ -54,11 +51,13 @@ final class Figures {
         long used = memory
                 - nodes.stream().mapToLong(NodeSnapshot::memoryAvailableBytes).sum();
         int lost = cluster.lostPrograms().size();
-        List<MoveResult> recent =
-                lastHour.isEmpty() ? List.of() : resultsSince(lastHour.getLast().time(), cluster.snapshot());
-        int moves = lastHour.stream().mapToInt(ClusterSample::moves).sum() + recent.size();
-        long failed = lastHour.stream().mapToInt(ClusterSample::failedMoves).sum()
-                + recent.stream().filter(result -> !result.succeeded()).count();
+        recent.update(cluster.snapshot());
+        long failed = lastHour.stream().mapToInt(ClusterSample::failedMoves).sum();
+        long moves = lastHour.stream().mapToInt(ClusterSample::moves).sum()
+                - failed
+                + (lastHour.isEmpty()
+                        ? 0
+                        : recent.succeededSince(lastHour.getLast().time()));
         return List.of(
                 new Figure(
                         "nodes",
@@ -96,17 +95,9 @@ final class Figures {
                         "moves",
                         "Moves, last hour",
                         lastHour.isEmpty() ? Formats.UNKNOWN : Formats.count(moves),
-                        failed == 0 ? "" : Formats.count(failed) + " failed",
+                        failed == 0 ? "" : "and " + Formats.count(failed) + " failed",
                         false,
-                        ClusterSample::moves));
-    }
-
-    /** Returns the results of the moves that no sample can have counted yet. */
-    private static List<MoveResult> resultsSince(Instant time, ClusterSnapshot snapshot) {
-        return snapshot.activities().stream()
-                .filter(move -> snapshot.takenAt().minusMillis(move.ageMillis()).isAfter(time))
-                .flatMap(move -> move.result().stream())
-                .toList();
+                        sample -> sample.moves() - sample.failedMoves()));
     }
 
     private static String number(double value) {

@@ -1,6 +1,8 @@
 package org.fulcrum.views.overview;
 
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Executor;
 import javafx.css.PseudoClass;
 import javafx.geometry.Pos;
@@ -12,7 +14,9 @@ import javafx.scene.input.KeyCode;
 import javafx.scene.input.KeyEvent;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
+import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.Archive;
+import org.fulcrum.views.events.EventLog;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.map.model.MapModel;
 
@@ -20,16 +24,26 @@ import org.fulcrum.views.map.model.MapModel;
 final class HistoryBar extends HBox {
     private static final PseudoClass PAST = PseudoClass.getPseudoClass("past");
     private static final double KEY_STEP_SECONDS = 10;
-    private static final double TIME_WIDTH = 190;
+    private static final double TIME_WIDTH = 60;
     private static final double MAX_SLIDER_WIDTH = 480;
 
     /** The slider gives recent minutes more room than old hours: the age grows with this power of the distance. */
     private static final double CURVE = 3;
 
+    /** Time between two questions for events. Each question goes to all nodes. */
+    private static final Duration EVENT_INTERVAL = Duration.ofSeconds(30);
+
     private final Slider slider = new Slider(0, 1, 1);
+    private final HistoryScale scale = new HistoryScale(HistoryBar::position, age -> slider.setValue(position(age)));
+    private final EventLog events;
+    private final Clock clock;
+    private Instant askedAt = Instant.MIN;
 
     HistoryBar(Archive archive, MapModel map, Clock clock, Executor fxThread) {
         super(10);
+        this.clock = clock;
+        events = new EventLog(archive, Archive.SNAPSHOT_AGE, clock, fxThread, this::showEvents);
+        setOnMouseEntered(event -> events.refreshIfDue());
         getStyleClass().add("history-bar");
         setAlignment(Pos.CENTER_LEFT);
         Label time = Controls.label("history-time", "Now");
@@ -68,7 +82,25 @@ final class HistoryBar extends HBox {
         Label title = Controls.label("section-title", "History");
         title.setMinWidth(USE_PREF_SIZE);
         HBox.setHgrow(time, Priority.ALWAYS);
-        getChildren().addAll(title, slider, time, now);
+        VBox axis = new VBox(slider, scale);
+        axis.setMinWidth(0);
+        getChildren().addAll(title, axis, time, now);
+    }
+
+    /** Asks for the events of the marks, if that is due. */
+    void refresh() {
+        if (askedAt.plus(EVENT_INTERVAL).isBefore(clock.instant())) {
+            askedAt = clock.instant();
+            events.refreshIfDue();
+        }
+    }
+
+    private void showEvents() {
+        scale.show(events.events(), clock.instant(), clock.getZone());
+    }
+
+    private static double position(Duration age) {
+        return 1 - Math.pow((double) age.toMillis() / Archive.SNAPSHOT_AGE.toMillis(), 1 / CURVE);
     }
 
     private double ageSeconds() {
@@ -79,7 +111,7 @@ final class HistoryBar extends HBox {
         if (event.getCode() == KeyCode.LEFT || event.getCode() == KeyCode.RIGHT) {
             double age = Math.max(
                     0, ageSeconds() + (event.getCode() == KeyCode.LEFT ? KEY_STEP_SECONDS : -KEY_STEP_SECONDS));
-            slider.setValue(1 - Math.pow(age / Archive.SNAPSHOT_AGE.toSeconds(), 1 / CURVE));
+            slider.setValue(position(Duration.ofMillis(Math.round(1000 * age))));
             event.consume();
         }
     }

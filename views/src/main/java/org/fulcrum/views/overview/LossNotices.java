@@ -1,6 +1,8 @@
 package org.fulcrum.views.overview;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,6 +23,7 @@ public final class LossNotices {
     private final Consumer<String> showNode;
     private Set<String> announced = Set.of();
     private boolean first = true;
+    private final Map<Notice, List<String>> shown = new HashMap<>();
 
     /** Creates the announcer. {@code showNode} opens the screen of a node. */
     public LossNotices(Notice.Board notices, Consumer<String> showNode) {
@@ -44,12 +47,33 @@ public final class LossNotices {
                     fresh.stream().filter(loss -> !loss.silent()).toList());
         }
         first = false;
+        withdrawOutdated(cluster);
+    }
+
+    /** Replaces the notices whose nodes are all back. If programs were lost, the overview still says so. */
+    private void withdrawOutdated(SnapshotIndex cluster) {
+        Map.copyOf(shown).forEach((notice, nodes) -> {
+            if (nodes.stream().noneMatch(cluster::isDown)) {
+                shown.remove(notice);
+                notices.withdraw(notice);
+                if (!shown.containsValue(nodes)
+                        && nodes.stream().allMatch(node -> cluster.node(node).isPresent())) {
+                    notices.show(Notice.of(
+                            Notice.Tone.NEUTRAL,
+                            (nodes.size() == 1 ? nodes.getFirst() + " is" : nodes.size() + " nodes are") + " back."));
+                }
+            }
+        });
     }
 
     private void announce(Notice.Tone tone, List<NodeLoss> losses) {
         if (!losses.isEmpty()) {
             String node = losses.getFirst().node();
-            notices.show(Notice.of(tone, text(losses)).withAction("Show " + node, () -> showNode.accept(node)));
+            Notice notice = Notice.of(tone, text(losses)).withAction("Show " + node, () -> showNode.accept(node));
+            notices.show(notice);
+            if (losses.stream().noneMatch(NodeLoss::back)) {
+                shown.put(notice, losses.stream().map(NodeLoss::node).toList());
+            }
         }
     }
 

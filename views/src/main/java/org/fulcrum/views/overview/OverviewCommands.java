@@ -18,6 +18,9 @@ public interface OverviewCommands {
     /** Opens the pane that detaches a site. */
     void detach(String site);
 
+    /** Lets a node take programs again. */
+    void open(String node);
+
     /** Dismisses the death of a node. */
     void dismiss(String node);
 

@@ -45,7 +45,7 @@ public abstract class PlanController {
 
     /** Calls {@code order} with the shown node or site. Does nothing while another order is pending. */
     protected final void orderForSubject(Consumer<String> order) {
-        if (!model.orderPending()) {
+        if (!model.orderPending() && model.refusal().isEmpty()) {
             model.subject().ifPresent(order);
         }
     }

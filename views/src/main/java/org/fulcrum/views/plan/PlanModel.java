@@ -1,6 +1,7 @@
 package org.fulcrum.views.plan;
 
 import java.util.Optional;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,16 @@ public abstract class PlanModel {
 
     /** Returns the age of the information about the shown node or site; empty if there is no information. */
     protected abstract Optional<Long> ageMillis();
+
+    /** Returns why the user may give no order in this pane; empty if the user may. */
+    public final Optional<String> refusal() {
+        return index().flatMap(cluster -> refusal(cluster.access()));
+    }
+
+    /** Returns why a user may give no order in this pane. */
+    protected Optional<String> refusal(Access access) {
+        return access.refusalForNodes();
+    }
 
     /** Returns the progress of the latest order. */
     public abstract Progress progress();

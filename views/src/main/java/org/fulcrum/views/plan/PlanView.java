@@ -1,6 +1,5 @@
 package org.fulcrum.views.plan;
 
-import javafx.geometry.Pos;
 import javafx.scene.Node;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
@@ -58,19 +57,10 @@ public abstract class PlanView extends VBox {
         this.id = id;
         this.model = model;
         this.controller = controller;
-        title = label(id + "-title", "chooser-title");
-        headline = label(id + "-headline", id + "-headline");
-        note = label(id + "-note", "caption");
-        error = label(id + "-error", "error-text");
-    }
-
-    /** Creates a label that continues on the next line if its text is long. */
-    protected static Label label(String id, String styleClass) {
-        Label label = Controls.label(styleClass);
-        label.setId(id);
-        label.setWrapText(true);
-        label.setMinHeight(USE_PREF_SIZE);
-        return label;
+        title = Controls.paragraph(id + "-title", "chooser-title");
+        headline = Controls.paragraph(id + "-headline", id + "-headline");
+        note = Controls.paragraph(id + "-note", "caption");
+        error = Controls.paragraph(id + "-error", "error-text");
     }
 
     /** Arranges the controls of the pane from top to bottom. */
@@ -109,7 +99,7 @@ public abstract class PlanView extends VBox {
 
     /** Creates the first row: the title, a badge, and the age of the information. */
     protected final HBox header(Label badge) {
-        return row(title, badge, Controls.space(), age);
+        return Controls.row(title, badge, Controls.space(), age);
     }
 
     /** Creates the last row: the given controls on the left, and the common buttons on the right. */
@@ -118,15 +108,9 @@ public abstract class PlanView extends VBox {
         close.setOnAction(event -> controller.close());
         confirm.setId(id + "-confirm");
         confirm.getStyleClass().add("accent");
-        HBox buttons = row(left);
+        HBox buttons = Controls.row(left);
         buttons.getChildren().addAll(Controls.space(), revert, close, confirm);
         return buttons;
-    }
-
-    private static HBox row(Node... parts) {
-        HBox row = new HBox(10, parts);
-        row.setAlignment(Pos.CENTER_LEFT);
-        return row;
     }
 
     /** Sets the keyboard focus after the pane was opened. */
@@ -151,7 +135,7 @@ public abstract class PlanView extends VBox {
         age.show(model.ageMillis().orElse(0L));
         headline.setText(newHeadline);
         showIfAny(note, newNote);
-        showIfAny(error, model.error());
+        showIfAny(error, model.refusal().map(cause -> "An order " + cause + ".").orElse(model.error()));
         progress.setVisible(inProgress);
         progress.setProgress(model.progress().fraction());
     }
@@ -165,9 +149,9 @@ public abstract class PlanView extends VBox {
     /** Updates the buttons, depending on which orders are possible now. */
     protected final void showButtons(boolean canConfirm, boolean canRevert) {
         confirm.setVisible(canConfirm);
-        confirm.setDisable(model.orderPending());
+        confirm.setDisable(model.orderPending() || model.refusal().isPresent());
         revert.setVisible(canRevert);
-        revert.setDisable(model.orderPending());
+        revert.setDisable(confirm.isDisable());
         close.setText(canConfirm ? "Cancel" : "Close");
     }
 }

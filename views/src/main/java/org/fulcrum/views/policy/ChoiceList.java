@@ -31,7 +31,11 @@ final class ChoiceList extends VBox {
      * @param onChoice called with the value whose button was pressed
      */
     ChoiceList(
-            String title, String description, String setting, List<PolicyChoice> choices, Consumer<String> onChoice) {
+            String title,
+            String description,
+            String setting,
+            List<PolicyChoice> choices,
+            Consumer<PolicyChoice> onChoice) {
         super(12);
         getStyleClass().add("choice-list");
         Label heading = Controls.label("section-title", title);
@@ -42,11 +46,11 @@ final class ChoiceList extends VBox {
         choices.forEach(choice -> add(setting, choice, onChoice));
     }
 
-    private void add(String setting, PolicyChoice choice, Consumer<String> onChoice) {
+    private void add(String setting, PolicyChoice choice, Consumer<PolicyChoice> onChoice) {
         RadioButton button = new RadioButton(choice.name());
         button.setId(setting + "-" + choice.value());
         button.setAccessibleHelp(choice.effect());
-        button.setOnAction(event -> onChoice.accept(choice.value()));
+        button.setOnAction(event -> onChoice.accept(choice));
         Label meaning = Controls.label("caption", choice.effect());
         meaning.setWrapText(true);
         meaning.setPadding(new Insets(0, 0, 0, INDENT));

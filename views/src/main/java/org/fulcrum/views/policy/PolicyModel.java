@@ -30,6 +30,7 @@ public final class PolicyModel {
     private @Nullable SnapshotIndex cluster;
     private Outcome outcome = Outcome.NONE;
     private String statusText = "";
+    private Optional<Proposal> proposal = Optional.empty();
     private Runnable listener = () -> {};
 
     /** Creates an empty model that shows times in the given time zone. */
@@ -56,8 +57,52 @@ public final class PolicyModel {
         }
     }
 
+    /** A change that waits for the user's confirmation. */
+    record Proposal(String setting, PolicyChoice choice) {}
+
+    /** Sets the change that waits for a confirmation. */
+    void propose(Optional<Proposal> next) {
+        proposal = next;
+        listener.run();
+    }
+
+    Optional<Proposal> proposal() {
+        return proposal;
+    }
+
+    /** Returns the question for the proposal, with its effect; empty without a proposal. */
+    String question() {
+        if (proposal.isEmpty() || cluster == null) {
+            return "";
+        }
+        String setting = proposal.get().setting();
+        PolicyChoice choice = proposal.get().choice();
+        int waiting = cluster.snapshot().recommendations().size();
+        String now = !setting.equals(PolicyChoice.AUTOMATION)
+                ? ""
+                : !choice.value().equals("full")
+                        ? " Programs that are away stay where they are."
+                        : " " + Formats.quantity(waiting, "recommended move") + " would be made now.";
+        return "Change the %s of %s%s to %s?\n%s%s"
+                .formatted(
+                        setting,
+                        Formats.quantity(cluster.presentNodes().size(), "node"),
+                        value(setting).isEmpty() ? "" : " from " + value(setting),
+                        choice.value(),
+                        setting.equals(PolicyChoice.AUTOMATION)
+                                ? choice.effect()
+                                : "A program moves to a node that is " + choice.effect() + ".",
+                        now);
+    }
+
+    /** Returns why the user may not change the policy; empty if the user may. */
+    Optional<String> refusal() {
+        return Optional.ofNullable(cluster).flatMap(latest -> latest.access().refusalForPolicy());
+    }
+
     /** Records that a change has been sent. */
     void changeSent(String change) {
+        proposal = Optional.empty();
         outcome = Outcome.PENDING;
         statusText = "Changing " + change + "…";
         listener.run();

@@ -1,11 +1,15 @@
 package org.fulcrum.views.policy;
 
 import java.util.Map;
+import java.util.Optional;
 import javafx.css.PseudoClass;
+import javafx.scene.control.Button;
 import javafx.scene.control.Label;
 import javafx.scene.control.ScrollPane;
 import javafx.scene.layout.ColumnConstraints;
 import javafx.scene.layout.GridPane;
+import javafx.scene.layout.HBox;
+import javafx.scene.layout.StackPane;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Controls;
@@ -21,6 +25,10 @@ public final class PolicyView extends ScrollPane implements Screen {
     private static final double NAME_COLUMN_WIDTH = 180;
 
     private final PolicyModel model;
+    private final Label question = Controls.paragraph("policy-question", "figure");
+    private final Label refusal = Controls.paragraph("policy-refusal", "screen-warning");
+    private final Button confirm;
+    private final HBox confirmation;
     private final ChoiceList automation;
     private final ChoiceList aggressiveness;
     private final Label reported = Controls.label("section-title");
@@ -38,14 +46,27 @@ public final class PolicyView extends ScrollPane implements Screen {
                 "Which moves the cluster makes automatically.",
                 PolicyChoice.AUTOMATION,
                 PolicyChoice.AUTOMATION_CHOICES,
-                value -> change(controller, PolicyChoice.AUTOMATION, value));
+                choice -> propose(PolicyChoice.AUTOMATION, choice));
         aggressiveness = new ChoiceList(
                 "Aggressiveness",
                 "How easily the cluster moves programs. Each value sets how much better the new node must be, how long"
                         + " a program then stays there at least, and how many programs move at a time.",
                 PolicyChoice.AGGRESSIVENESS,
                 PolicyChoice.AGGRESSIVENESS_CHOICES,
-                value -> change(controller, PolicyChoice.AGGRESSIVENESS, value));
+                choice -> propose(PolicyChoice.AGGRESSIVENESS, choice));
+        confirm = Controls.button(
+                "policy-confirm",
+                "Change",
+                () -> model.proposal()
+                        .ifPresent(proposal -> controller.change(
+                                proposal.setting(), proposal.choice().value())));
+        confirm.getStyleClass().add("accent");
+        confirmation = Controls.row(
+                question,
+                Controls.space(),
+                Controls.button("policy-cancel", "Cancel", () -> model.propose(Optional.empty())),
+                confirm);
+        confirmation.getStyleClass().add("policy-question");
         getStyleClass().add("policy-view");
         setFitToWidth(true);
         setContent(content());
@@ -70,7 +91,7 @@ public final class PolicyView extends ScrollPane implements Screen {
         choices.addRow(0, automation, aggressiveness);
         VBox content = new VBox(
                 12,
-                new VBox(4, reported, lastChange),
+                new StackPane(new VBox(4, reported, lastChange, refusal), confirmation),
                 choices,
                 changeStatus,
                 individualSettingsTitle,
@@ -82,12 +103,16 @@ public final class PolicyView extends ScrollPane implements Screen {
     }
 
     /**
-     * Orders a change, then marks the current policy again. This is needed because JavaFX has already marked the
-     * pressed button.
+     * Asks the user to confirm a change. JavaFX has already marked the pressed button, so the current value is marked
+     * again.
      */
-    private void change(PolicyController controller, String setting, String value) {
-        controller.change(setting, value);
-        render();
+    private void propose(String setting, PolicyChoice choice) {
+        boolean isCurrent = model.isSet(setting) && model.value(setting).equals(choice.value());
+        model.propose(isCurrent ? Optional.empty() : Optional.of(new PolicyModel.Proposal(setting, choice)));
+        if (!isCurrent) {
+            setVvalue(0);
+            confirm.requestFocus();
+        }
     }
 
     @Override
@@ -99,6 +124,11 @@ public final class PolicyView extends ScrollPane implements Screen {
         automation.mark(model.value(PolicyChoice.AUTOMATION));
         aggressiveness.mark(model.value(PolicyChoice.AGGRESSIVENESS));
         reported.setText(model.reportedAutomation());
+        question.setText(model.proposal().isPresent() ? model.question() : "\n");
+        confirmation.setVisible(model.proposal().isPresent());
+        refusal.setText(model.refusal().map(cause -> "A change " + cause + ".").orElse(""));
+        automation.setDisable(model.refusal().isPresent());
+        aggressiveness.setDisable(model.refusal().isPresent());
         lastChange.setText(model.lastChange());
         changeStatus.setText(model.statusText());
         changeStatus.setVisible(!model.statusText().isEmpty());

@@ -1,6 +1,9 @@
 package org.fulcrum.views.processes;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javafx.geometry.Pos;
@@ -11,11 +14,14 @@ import javafx.scene.control.MenuButton;
 import javafx.scene.control.MenuItem;
 import javafx.scene.input.KeyEvent;
 import javafx.scene.layout.HBox;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.data.JobCommands;
+import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.ProgramCommands;
 import org.fulcrum.views.kit.data.ProgramEntry;
 import org.fulcrum.views.kit.table.SteadyTable;
@@ -29,8 +35,9 @@ final class ActionBar extends HBox {
     private final MenuButton kind = new MenuButton("Class");
     private final CheckBox never = new CheckBox("Never automatically");
     private boolean noneAutomatic;
+    private Access access = Access.UNKNOWN;
 
-    ActionBar(SteadyTable<ProgramEntry> table, ProgramCommands commands, TermsController terms) {
+    ActionBar(SteadyTable<ProgramEntry> table, ProgramCommands commands, JobCommands jobs, TermsController terms) {
         super(8);
         this.table = table;
         setAlignment(Pos.CENTER_RIGHT);
@@ -39,8 +46,10 @@ final class ActionBar extends HBox {
         add(home, "programs-home", "Send the selected programs to their home nodes (H)");
         add(kind, "programs-class", "Urgent programs get the better nodes first, overdue programs last");
         add(never, "programs-never", "Move the selected programs only when a person orders a move or a drain");
-        choose.setOnAction(event -> withSelected(commands::chooseNode));
-        best.setOnAction(event -> withSelected(programs -> commands.move(programs, new Destination.Best())));
+        choose.setOnAction(event -> withJobOr(jobs::chooseHome, commands::chooseNode));
+        best.setOnAction(event -> withJobOr(
+                id -> jobs.moveJob(id, new Destination.Best()),
+                programs -> commands.move(programs, new Destination.Best())));
         home.setOnAction(event -> withSelected(programs -> commands.move(programs, new Destination.Home())));
         never.setOnAction(event -> toggleAutomatic(terms));
         for (ProcessTerms.Kind value : ProcessTerms.Kind.values()) {
@@ -51,9 +60,9 @@ final class ActionBar extends HBox {
                     event -> withSelected(programs -> terms.change(programs, change, "class " + value.word())));
             kind.getItems().add(item);
         }
-        table.onDrag(() -> withSelected(commands::drag));
+        table.onDrag(() -> withJobOr(jobs::dragJob, commands::drag));
         table.addEventFilter(KeyEvent.KEY_PRESSED, this::keyPressed);
-        update();
+        setDisable(true);
     }
 
     private void add(Control control, String id, String help) {
@@ -70,7 +79,7 @@ final class ActionBar extends HBox {
                 programs,
                 new ProcessTerms.Change(Optional.empty(), Optional.of(automatic)),
                 automatic ? "may be moved automatically" : "never moved automatically"));
-        update();
+        never.setSelected(noneAutomatic);
     }
 
     private void keyPressed(KeyEvent event) {
@@ -88,33 +97,65 @@ final class ActionBar extends HBox {
         event.consume();
     }
 
+    /** Returns the job, if the row of one living job is the whole selection. */
+    private Optional<JobEntry> onlyJob() {
+        return table.selectedCount() == 1
+                ? table.selectedRows(1).stream()
+                        .findFirst()
+                        .flatMap(ProgramEntry::job)
+                        .filter(job -> !job.hasEnded())
+                : Optional.empty();
+    }
+
+    private void withJobOr(Consumer<String> ofJob, Consumer<List<ProcessKey>> ofPrograms) {
+        onlyJob().ifPresentOrElse(job -> ofJob.accept(job.id()), () -> withSelected(ofPrograms));
+    }
+
+    /** Returns the selected programs. A job stands for its processes. */
+    private List<ProcessSnapshot> selected() {
+        Map<ProcessKey, ProcessSnapshot> programs = new LinkedHashMap<>();
+        for (ProgramEntry entry : table.selectedRows(Integer.MAX_VALUE)) {
+            entry.job().ifPresent(job -> job.processes().forEach(process -> programs.put(process.key(), process)));
+            if (entry.takesOrders()) {
+                programs.put(entry.key(), Objects.requireNonNull(entry.running()));
+            }
+        }
+        return List.copyOf(programs.values());
+    }
+
     private void withSelected(Consumer<List<ProcessKey>> command) {
-        List<ProcessKey> programs = table.selectedRows(Integer.MAX_VALUE).stream()
-                .filter(ProgramEntry::takesOrders)
-                .map(ProgramEntry::key)
+        List<ProcessKey> programs = selected().stream()
+                .filter(program -> access.refusalForProgramsOf(program.user()).isEmpty())
+                .map(ProcessSnapshot::key)
                 .toList();
         if (!programs.isEmpty()) {
             command.accept(programs);
         }
     }
 
-    /** Enables the commands that fit the selected programs. */
-    void update() {
+    /** Enables the commands that fit the selected programs. Returns why the role of the user permits none. */
+    Optional<String> update(Access latest) {
+        access = latest;
         int movable = 0;
         int away = 0;
         int automatic = 0;
-        for (ProgramEntry entry : table.selectedRows(Integer.MAX_VALUE)) {
-            ProcessSnapshot program = entry.running();
-            if (program != null && entry.takesOrders()) {
-                movable++;
-                away += program.node().equals(program.key().home()) ? 0 : 1;
-                automatic += program.terms().automatic() ? 1 : 0;
+        Optional<String> refusal = Optional.empty();
+        for (ProcessSnapshot program : selected()) {
+            Optional<String> own = access.refusalForProgramsOf(program.user());
+            if (own.isPresent()) {
+                refusal = own;
+                continue;
             }
+            movable++;
+            away += program.node().equals(program.key().home()) ? 0 : 1;
+            automatic += program.terms().automatic() ? 1 : 0;
         }
         setDisable(movable == 0);
+        choose.setText(onlyJob().isPresent() ? "New home…" : "Move to…");
         home.setDisable(away == 0);
         noneAutomatic = movable > 0 && automatic == 0;
         never.setSelected(noneAutomatic);
         never.setIndeterminate(automatic > 0 && automatic < movable);
+        return movable == 0 ? refusal : Optional.empty();
     }
 }

@@ -1,6 +1,7 @@
 package org.fulcrum.views.processes;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
@@ -14,6 +15,9 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.JobCommands;
+import org.fulcrum.views.kit.data.JobEntry;
+import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.ProgramCommands;
 import org.fulcrum.views.kit.data.ProgramEntry;
 import org.fulcrum.views.kit.data.SnapshotIndex;
@@ -31,10 +35,14 @@ final class DiagnosisPanel extends ScrollPane {
     private final Bar memoryWait = new Bar("Node waiting for memory", "stalled");
     private final VBox bars = new VBox(7, computing, processorWait, homeWait, memoryWait);
     private final Label details = wrapping("caption");
+    private final Button page;
+    private final Label obstacle = wrapping("screen-warning");
+    private Optional<String> job = Optional.empty();
     private @Nullable ProcessKey shown;
     private Optional<String> target = Optional.empty();
 
-    DiagnosisPanel(ProgramCommands commands) {
+    DiagnosisPanel(ProgramCommands commands, JobCommands jobs) {
+        page = Controls.button("why-slow-job", "Page of the job", () -> job.ifPresent(jobs::showJob));
         this.commands = commands;
         setId("why-slow");
         getStyleClass().add("diagnosis-panel");
@@ -45,8 +53,9 @@ final class DiagnosisPanel extends ScrollPane {
         move.getStyleClass().add("accent");
         move.setMnemonicParsing(false);
         move.setOnAction(event -> moveToTarget());
-        Controls.collapseWhenHidden(name, move, bars, details);
-        VBox content = new VBox(10, Controls.label("caption", "Why is it slow?"), name, answer, move, bars, details);
+        Controls.collapseWhenHidden(name, move, bars, details, page, obstacle);
+        VBox content = new VBox(
+                10, Controls.label("caption", "Why is it slow?"), name, answer, obstacle, move, bars, details, page);
         content.getStyleClass().add("diagnosis-content");
         setContent(content);
         showHint(0);
@@ -71,6 +80,8 @@ final class DiagnosisPanel extends ScrollPane {
     void showHint(int selected) {
         shown = null;
         name.setVisible(false);
+        page.setVisible(false);
+        obstacle.setVisible(false);
         showOnly(
                 selected == 0
                         ? "Select a program to see what it waits for, and where it would run faster."
@@ -92,6 +103,14 @@ final class DiagnosisPanel extends ScrollPane {
         shown = entry.key();
         name.setVisible(true);
         name.setText(entry.name());
+        job = entry.job().or(() -> cluster.jobs().of(entry.key())).map(JobEntry::id);
+        page.setVisible(job.isPresent());
+        obstacle.setText("Cannot move: " + NodeWords.of(entry.obstacle(cluster)));
+        obstacle.setVisible(!entry.obstacle(cluster).isEmpty());
+        if (entry.job().isPresent()) {
+            showOnly(summary(entry.job().get()));
+            return;
+        }
         ProcessSnapshot program = entry.running();
         if (entry.unreachable()) {
             showOnly("This program is unreachable, because " + entry.node()
@@ -113,7 +132,8 @@ final class DiagnosisPanel extends ScrollPane {
             move.setVisible(target.isPresent());
             move.setText("Move to " + target.orElse(""));
         }
-        move.setDisable(commands.isMoving(entry.key()));
+        move.setDisable(commands.isMoving(entry.key())
+                || cluster.access().refusalForProgramsOf(entry.user()).isPresent());
         bars.setVisible(true);
         computing.show(diagnosis.computing());
         processorWait.show(diagnosis.processorWait());
@@ -121,6 +141,17 @@ final class DiagnosisPanel extends ScrollPane {
         memoryWait.show(diagnosis.memoryWait());
         details.setVisible(true);
         details.setText(details(program));
+    }
+
+    private static String summary(JobEntry job) {
+        return job.hasEnded()
+                ? "The job has " + job.state().replaceFirst("^(lost|merged)", "been $1") + "."
+                : String.format(
+                        Locale.ROOT,
+                        "Its %s want %.2f processors, and get %.2f. Select a process to see what it waits for.",
+                        Formats.quantity(job.job().members().size(), "process", "processes"),
+                        job.total().demand(),
+                        job.total().cpuPercent() / 100);
     }
 
     private static String details(ProcessSnapshot program) {

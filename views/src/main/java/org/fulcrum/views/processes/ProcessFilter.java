@@ -16,6 +16,11 @@ final class ProcessFilter implements Predicate<ProgramEntry> {
     public boolean test(ProgramEntry program) {
         return words.isEmpty()
                 || words.matches(
-                        program.key().toString(), program.node(), program.user(), program.state(), program.command());
+                        program.key().toString(),
+                        program.node(),
+                        program.user(),
+                        program.state(),
+                        program.command(),
+                        program.job().map(job -> job.id() + " " + job.name()).orElse(""));
     }
 }

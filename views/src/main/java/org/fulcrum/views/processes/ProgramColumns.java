@@ -1,11 +1,15 @@
 package org.fulcrum.views.processes;
 
-import java.util.ArrayList;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import javafx.scene.control.TableColumn;
 import org.fulcrum.runtime.api.PlainText;
@@ -13,8 +17,12 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
+import org.fulcrum.views.kit.data.JobEntry;
+import org.fulcrum.views.kit.data.JobIndex;
 import org.fulcrum.views.kit.data.NameOrder;
 import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.kit.table.ColumnOrders;
 import org.fulcrum.views.kit.table.SteadyTable;
 
 /** The columns of the table of programs, and the order that the user has chosen with them. */
@@ -23,26 +31,42 @@ final class ProgramColumns {
     private static final double WIDE = 1500;
 
     /** Min width of a table that shows the class of programs, in pixels. */
-    private static final double MEDIUM = 1000;
+    private static final double MEDIUM = 1100;
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm", Locale.ENGLISH);
+    private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("MMM d", Locale.ENGLISH);
 
     private final SteadyTable<ProgramEntry> table;
-    private final Map<TableColumn<ProgramEntry, ?>, Comparator<ProgramEntry>> orders = new HashMap<>();
+    private final ColumnOrders<ProgramEntry> orders;
+    private final Supplier<Optional<SnapshotIndex>> cluster;
+    private final ZoneId zone;
 
     /** Adds the columns to a table. */
-    ProgramColumns(SteadyTable<ProgramEntry> table, HomePalette palette) {
+    ProgramColumns(
+            SteadyTable<ProgramEntry> table,
+            HomePalette palette,
+            Supplier<Optional<SnapshotIndex>> cluster,
+            ZoneId zone) {
         this.table = table;
-        sortable(table.addWideColumn("Program", 170, ProgramEntry::name), Comparator.comparing(ProgramEntry::name));
-        sortable(table.addHomeColumn(64, palette, p -> p.key().home()), ProgramListing.BY_HOME);
+        this.cluster = cluster;
+        this.zone = zone;
+        orders = new ColumnOrders<>(table, ProgramListing.BY_HOME);
+        sortable(table.addWideColumn("Job or program", 140, this::treeName), Comparator.comparing(ProgramEntry::name));
+        sortable(table.addHomeColumn(58, palette, p -> p.key().home()), ProgramListing.BY_HOME);
         sortable(
-                table.addNumberColumn("PID", 72, p -> Integer.toString(p.key().pid())),
+                table.addNumberColumn("PID", 66, p -> Integer.toString(p.key().pid())),
                 Comparator.comparingInt(p -> p.key().pid()));
         sortable(
-                table.addColumn("Runs on", 76, ProgramEntry::node),
+                table.addColumn("Runs on", 72, ProgramEntry::node),
                 Comparator.comparing(ProgramEntry::node, NameOrder.INSTANCE));
-        text("State", 96, ProgramEntry::state);
-        text("User", 60, p -> PlainText.of(p.user()));
-        number("CPU", 62, p -> Formats.percent(p.cpuPercent()), p -> asShown(p.cpuPercent()));
-        number("Memory", 78, p -> Formats.bytes(p.residentBytes()), p -> (double) p.residentBytes());
+        sortable(table.addColumn("State", 92, this::state), Comparator.comparing(ProgramEntry::state));
+        text("User", 56, p -> PlainText.of(p.user()));
+        number("CPU", 58, p -> Formats.percent(p.cpuPercent()), p -> asShown(p.cpuPercent()));
+        number("Memory", 76, p -> Formats.bytes(p.residentBytes()), p -> (double) p.residentBytes());
+        sortable(
+                table.addNumberColumn("Started", 68, this::started),
+                Comparator.comparingLong(row ->
+                        row.running() == null ? Long.MIN_VALUE : -row.running().aliveMillis()));
         List<TableColumn<ProgramEntry, String>> details = List.of(
                 number("Threads", 80, p -> Formats.count(p.threads()), ProcessSnapshot::threads),
                 number("Moves", 70, p -> Formats.count(p.moves()), ProcessSnapshot::moves),
@@ -52,6 +76,43 @@ final class ProgramColumns {
                 .bind(table.widthProperty().greaterThanOrEqualTo(MEDIUM));
         table.widthProperty()
                 .subscribe(width -> details.forEach(column -> column.setVisible(width.doubleValue() >= WIDE)));
+    }
+
+    private String treeName(ProgramEntry row) {
+        JobIndex jobs = cluster.get().map(SnapshotIndex::jobs).orElse(null);
+        if (jobs == null || row.job().filter(JobEntry::hasEnded).isPresent()) {
+            return row.name();
+        }
+        if (row.job().isPresent()) {
+            List<ProgramEntry> rows = table.rows().list();
+            int next = table.rows().positionOf(row.rowKey()) + 1;
+            boolean isOpen =
+                    next < rows.size() && JobTree.parentOf(rows.get(next), jobs).isPresent();
+            return (isOpen ? "▾ " : "▸ ") + row.name() + "  ("
+                    + row.job().get().job().members().size() + ")";
+        }
+        int rank = jobs.rank(row.key());
+        return (JobTree.parentOf(row, jobs).isPresent() ? "      " : "")
+                + (rank < 0 ? "" : "rank " + rank + "  ")
+                + row.name();
+    }
+
+    private String state(ProgramEntry row) {
+        return cluster.get().filter(latest -> !row.obstacle(latest).isEmpty()).isPresent()
+                ? "cannot move"
+                : row.state();
+    }
+
+    /** Returns the time of a start within 24 hours, and otherwise the day. */
+    private String started(ProgramEntry row) {
+        Instant now = cluster.get().map(latest -> latest.snapshot().takenAt()).orElse(Instant.EPOCH);
+        return row.job()
+                .map(job -> job.job().started())
+                .or(() -> Optional.ofNullable(row.running())
+                        .filter(p -> p.aliveMillis() >= 0)
+                        .map(p -> now.minusMillis(p.aliveMillis())))
+                .map(time -> (Duration.between(time, now).toDays() == 0 ? TIME : DAY).format(time.atZone(zone)))
+                .orElse("");
     }
 
     /** Rounds a percentage like {@link Formats#percent}, so that rows with the same text count as equal. */
@@ -80,18 +141,11 @@ final class ProgramColumns {
 
     private TableColumn<ProgramEntry, String> sortable(
             TableColumn<ProgramEntry, String> column, Comparator<ProgramEntry> order) {
-        column.setSortable(true);
-        orders.put(column, order);
-        return column;
+        return orders.add(column, order);
     }
 
     /** Returns the order that the user has chosen. The result may be used on any thread. */
     Comparator<ProgramEntry> order() {
-        List<Comparator<ProgramEntry>> chosen = new ArrayList<>();
-        for (TableColumn<ProgramEntry, ?> column : table.getSortOrder()) {
-            Comparator<ProgramEntry> order = orders.getOrDefault(column, ProgramListing.BY_HOME);
-            chosen.add(column.getSortType() == TableColumn.SortType.DESCENDING ? order.reversed() : order);
-        }
-        return chosen.stream().reduce(Comparator::thenComparing).orElse(ProgramListing.BY_HOME);
+        return orders.chosen();
     }
 }

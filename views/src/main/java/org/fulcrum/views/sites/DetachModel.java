@@ -4,9 +4,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.runtime.node.socket.VerbHandler.Progress;
 import org.fulcrum.views.plan.PlanModel;
 
 /**
@@ -108,5 +110,10 @@ public final class DetachModel extends PlanModel {
                 snapshot().filter(s -> s.policy().version() >= policy.version()).isPresent();
         detachedInVersion = alreadyInSnapshot ? -1 : policy.version();
         orderAnswered();
+    }
+
+    @Override
+    protected Optional<String> refusal(Access access) {
+        return access.refusalForPolicy();
     }
 }

@@ -105,8 +105,7 @@ class LanesWindowTest {
                 "a, local site, 0.3 s, 2 nodes, 8 CPUs, Load, 5.00 of 8 CPUs wanted, Memory, 8.00 of 32.0 GiB",
                 text(robot, LANE_A));
         assertEquals(
-                "b, priority 1, attached, 0.9 s, 2 nodes, 8 CPUs, Load, 2.00 of 8 CPUs wanted, Memory, 16.0 of 32.0"
-                        + " GiB, 1 guest here, 1 local program there",
+                "b, its guests have priority 1 here, attached, 1 local program there, 1 guest here, 0.9 s, 2 nodes, 8 CPUs, Load, 2.00 of 8 CPUs wanted, Memory, 16.0 of 32.0 GiB",
                 text(robot, LANE_B));
     }
 
@@ -115,7 +114,7 @@ class LanesWindowTest {
         show(clusterWith(Samples.site("b", false, 1, 1)));
         until(() -> text(robot, LANE_B).contains("detached, 2 left"));
         show(clusterWith(Samples.site("b", false, 0, 0)));
-        until(() -> text(robot, LANE_B).contains("detached, 0.9 s"));
+        until(() -> text(robot, LANE_B).contains("detached, 0 local programs there"));
         assertTrue(hasPseudoClass(robot, LANE_B + " .site-badge", "detached"));
     }
 
@@ -123,7 +122,7 @@ class LanesWindowTest {
     void aSiteWithoutReportShowsItsConflictButNoFigures(FxRobot robot) throws TimeoutException {
         show(clusterWith(Samples.siteWithoutReport("b")));
         until(() -> text(robot, LANE_B)
-                .equals("b, no priority, attached, no information yet, 0 guests here, 0 local programs there, Local"
+                .equals("b, no partner, attached, 0 local programs there, 0 guests here, no information yet, Local"
                         + " nodes disagree: priority 1 on n1"));
     }
 

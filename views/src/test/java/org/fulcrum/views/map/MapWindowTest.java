@@ -218,8 +218,8 @@ class MapWindowTest extends MapWindow {
         robot.moveTo(CARD_N1 + " .node-name");
         robot.interact(() -> robot.lookup(CARD_N2).query().requestFocus());
         robot.press(KeyCode.SHIFT).type(KeyCode.F10).release(KeyCode.SHIFT);
-        until(() -> isFocused(robot, "#node-drain"));
-        robot.type(KeyCode.DOWN);
+        until(() -> isFocused(robot, "#node-prepare"));
+        robot.type(KeyCode.DOWN, KeyCode.DOWN);
         until(() -> isFocused(robot, "#node-cordon"));
         robot.type(KeyCode.ENTER);
         until(() -> commands.recorded.equals(List.of("cordon n2")));
@@ -232,9 +232,9 @@ class MapWindowTest extends MapWindow {
         robot.moveTo(CARD_N1 + " .node-name");
         robot.interact(() -> robot.lookup(CARD_N2).query().requestFocus());
         robot.interact(() -> Event.fireEvent(robot.lookup(CARD_N2).query(), menuKey));
-        until(() -> isFocused(robot, "#node-drain"));
+        until(() -> isFocused(robot, "#node-prepare"));
         robot.type(KeyCode.ENTER);
-        until(() -> commands.recorded.equals(List.of("drain n2")));
+        until(() -> commands.recorded.equals(List.of("prepare n2")));
     }
 
     @Test

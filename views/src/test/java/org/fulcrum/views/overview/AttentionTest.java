@@ -53,7 +53,7 @@ class AttentionTest {
                 List.of(
                         "1 program was lost with n3: xz [Show]",
                         "n3 is dead; last news 2026-01-02 03:03:05 UTC [Dismiss]",
-                        "n1 waits for memory 31 % of the time; xz holds 96.0 MiB [Move it]",
+                        "n1 waits for memory 31 % of the time; move xz -T2 /srv/lib.tar to n4 [Move it]",
                         "The drain of n2 is stuck. n2:5: it uses a GPU [Show]",
                         "Site b has sent no news [Detach…]",
                         "Move xz -T2 /srv/lib.tar from n1 to n4 to save about 1 min 14 s [Apply]"),
@@ -62,13 +62,7 @@ class AttentionTest {
                         .toList());
         rows.forEach(row -> row.action().callback().run());
         assertEquals(
-                List.of(
-                        "showNode n3",
-                        "dismiss n3",
-                        "moveToBestNode n1:7",
-                        "showDrain n2",
-                        "detach b",
-                        "apply " + move),
+                List.of("showNode n3", "dismiss n3", "apply " + move, "showDrain n2", "detach b", "apply " + move),
                 calls);
     }
 

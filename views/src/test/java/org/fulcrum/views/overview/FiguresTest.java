@@ -32,8 +32,8 @@ class FiguresTest {
                 .build());
         ClusterSample sample = new ClusterSample(Samples.TAKEN_AT.minusSeconds(5), 3, 12, 1, 1, 1, 3, 4, 1);
         assertEquals(
-                List.of("2 of 3, 1 dead", "3.5 of 12", "2 1 lost, 1 away", "9 2 failed"),
-                Figures.of(cluster, List.of(sample, sample)).stream()
+                List.of("2 of 3, 1 dead", "3.5 of 12", "2 1 lost, 1 away", "7 and 2 failed"),
+                Figures.of(cluster, List.of(sample, sample), new RecentMoves()).stream()
                         .filter(figure -> !figure.id().equals("memory"))
                         .map(figure -> figure.value() + " " + figure.detail())
                         .toList());
@@ -51,5 +51,14 @@ class FiguresTest {
                 millis,
                 Optional.of(Samples.moved("n1", "n2")),
                 "");
+    }
+
+    @Test
+    void moveStillCountsAfterRefusalsHavePushedItOutOfTheSnapshot() {
+        RecentMoves recent = new RecentMoves();
+        recent.update(new ClusterBuilder().activities(movedAgo(1_000)).build());
+        recent.update(new ClusterBuilder().build());
+
+        assertEquals(1, recent.succeededSince(Samples.TAKEN_AT.minusSeconds(5)));
     }
 }

@@ -21,9 +21,9 @@ class LossNoticesTest {
         NodeLoss back = new NodeLoss("n2", "a", death.since(), true, death.programs());
         show();
         List.of(death, death, back, back).forEach(this::show);
-        assertEquals(List.of("n2 has died. 1 program is lost."), texts);
+        assertEquals(List.of("n2 has died. 1 program is lost.", "n2 is back."), texts);
         show(death);
-        assertEquals(2, texts.size());
+        assertEquals(3, texts.size());
     }
 
     @Test

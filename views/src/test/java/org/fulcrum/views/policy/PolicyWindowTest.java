@@ -48,6 +48,9 @@ class PolicyWindowTest {
     @Test
     void aClickChangesThePolicyOfTheCluster(FxRobot robot) throws TimeoutException {
         robot.clickOn("#automation-manual");
+        until(() -> text(robot, "#policy-question").contains("from full to manual?"));
+        assertTrue(operator.policyRequests.isEmpty(), "one click must not change the policy");
+        robot.clickOn("#policy-confirm");
         until(() -> operator.policyRequests.size() == 1);
         assertEquals(
                 Map.of("automation", "manual"),
@@ -67,6 +70,8 @@ class PolicyWindowTest {
         until(() -> robot.lookup("#automation-partial").query().isFocused());
         assertTrue(operator.policyRequests.isEmpty(), "moving the focus must not change the policy");
         robot.type(KeyCode.SPACE);
+        until(() -> robot.lookup("#policy-confirm").query().isFocused());
+        robot.type(KeyCode.SPACE);
         until(() -> operator.policyRequests.size() == 1);
         assertEquals(
                 Map.of("automation", "partial"),
@@ -76,6 +81,7 @@ class PolicyWindowTest {
     @Test
     void aRefusedChangeShowsItsReason(FxRobot robot) throws TimeoutException {
         robot.clickOn("#aggressiveness-5");
+        robot.clickOn("#policy-confirm");
         until(() -> operator.policyRequests.size() == 1);
         operator.policyRequests
                 .getFirst()

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.kit.data.ProgramEntry;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.data.SwitchOff;
@@ -22,7 +24,8 @@ class ProgramListingTest {
     private ProgramListing listing = ProgramListing.EMPTY;
 
     private List<String> list(boolean held, ClusterBuilder cluster) {
-        listing = ProgramListing.of(cluster.index(), new ProcessFilter(""), BY_NODE, listing.rows(), held);
+        listing = ProgramListing.of(
+                cluster.index(), JobTree.CLOSED, new ProcessFilter(""), BY_NODE, listing.rows(), held);
         return listing.rows().list().stream()
                 .map(program -> program.key().pid() + " " + program.state())
                 .toList();
@@ -69,13 +72,40 @@ class ProgramListingTest {
                 .losses(silent)
                 .build());
 
-        ProgramListing listing =
-                ProgramListing.of(cluster, program -> true, ProgramListing.BY_HOME, ProgramListing.EMPTY.rows(), false);
+        ProgramListing listing = ProgramListing.of(
+                cluster, JobTree.CLOSED, program -> true, ProgramListing.BY_HOME, ProgramListing.EMPTY.rows(), false);
 
         assertEquals("3 programs, 2 unreachable", listing.summary());
         assertEquals(
                 List.of("unreachable", "unreachable", "at home"),
                 listing.rows().list().stream().map(ProgramEntry::state).toList());
         assertFalse(SwitchOff.isSafe(cluster, "n1"));
+    }
+
+    @Test
+    void processesOfAJobAreListedBelowItWhenItIsOpenOrTheyMatch() {
+        ProcessSnapshot first = Samples.process("n1", 7, "n1");
+        ProcessSnapshot away = Samples.process("n1", 9, "n2");
+        SnapshotIndex cluster = ScriptedJobs.index(
+                Samples.cluster(first, Samples.process("n1", 8, "n1"), away),
+                "admin",
+                ScriptedJobs.job("j-1", first, away));
+        BiFunction<JobTree, String, String> rows = (tree, filter) -> ProgramListing.of(
+                        cluster,
+                        tree,
+                        new ProcessFilter(filter),
+                        ProgramListing.BY_HOME,
+                        ProgramListing.EMPTY.rows(),
+                        false)
+                .rows()
+                .list()
+                .stream()
+                .map(ProgramEntry::rowKey)
+                .toList()
+                .toString();
+
+        assertEquals("[j-1, n1:8]", rows.apply(JobTree.CLOSED, ""));
+        assertEquals("[j-1, n1:7, n1:9, n1:8]", rows.apply(JobTree.CLOSED.with("j-1", true), ""));
+        assertEquals("[j-1, n1:9]", rows.apply(JobTree.CLOSED, "n2"));
     }
 }

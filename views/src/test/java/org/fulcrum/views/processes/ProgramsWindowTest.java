@@ -6,6 +6,7 @@ import static org.fulcrum.views.Windows.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +49,15 @@ class ProgramsWindowTest {
 
     @Start
     void start(Stage stage) {
-        view = new ProcessesView(operator, commands, notice -> {}, new HomePalette(), Runnable::run, Runnable::run);
+        view = new ProcessesView(
+                operator,
+                commands,
+                commands,
+                notice -> {},
+                new HomePalette(),
+                ZoneOffset.UTC,
+                Runnable::run,
+                Runnable::run);
         Scene scene = new Scene(view, 1024, 470);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);

@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.security.Caller;
@@ -95,5 +96,22 @@ final class AccessLayouts {
                                 in,
                                 MIN_COMMAND_BYTES,
                                 i -> new ProcessCommand(i.readInt(), i.readInt(), WireFields.text(i)))));
+    }
+
+    static MessageLayout<ControlMessage.AccessQuestion> accessQuestion() {
+        return new MessageLayout<>(
+                1, (out, m) -> out.writeLong(m.id()), in -> new ControlMessage.AccessQuestion(in.readLong()));
+    }
+
+    static MessageLayout<ControlMessage.AccessAnswer> accessAnswer() {
+        return new MessageLayout<>(
+                1,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    WireFields.text(out, m.access().user());
+                    WireFields.text(out, m.access().role());
+                },
+                in -> new ControlMessage.AccessAnswer(
+                        in.readLong(), new Access(WireFields.text(in), WireFields.text(in))));
     }
 }

@@ -71,6 +71,10 @@ final class WireTable {
         kryo.register(ControlMessage.JobControlAnswer.class, JobLayouts.controlAnswer(), 54);
         kryo.register(ControlMessage.CancelQuestion.class, MoveLayouts.cancelQuestion(), 55);
         kryo.register(ControlMessage.CancelAnswer.class, MoveLayouts.cancelAnswer(), 56);
+        kryo.register(ControlMessage.AccessQuestion.class, AccessLayouts.accessQuestion(), 57);
+        kryo.register(ControlMessage.AccessAnswer.class, AccessLayouts.accessAnswer(), 58);
+        kryo.register(ControlMessage.PartnersQuestion.class, PartnerLayouts.partnersQuestion(), 59);
+        kryo.register(ControlMessage.PartnersAnswer.class, PartnerLayouts.partnersAnswer(), 60);
         return kryo;
     }
 

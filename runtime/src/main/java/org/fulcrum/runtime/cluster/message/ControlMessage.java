@@ -3,10 +3,12 @@ package org.fulcrum.runtime.cluster.message;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -97,6 +99,21 @@ public sealed interface ControlMessage {
 
     /** Answer to {@link CancelQuestion}: the target of the cancelled move. */
     record CancelAnswer(long id, String target) implements Answer {}
+
+    /** Asks which name and role the node gives the caller. */
+    record AccessQuestion(long id) implements Question {}
+
+    /** The answer to an {@link AccessQuestion}. */
+    record AccessAnswer(long id, Access access) implements Answer {}
+
+    /**
+     * Asks whose guests a node accepts. With {@code ofOtherSites}, the node asks the known nodes of other sites
+     * instead.
+     */
+    record PartnersQuestion(long id, boolean ofOtherSites) implements Question {}
+
+    /** The answer to a {@link PartnersQuestion}. */
+    record PartnersAnswer(long id, List<NodePartners> nodes) implements Answer {}
 
     /** Asks the receiver to become the home node of a new job. */
     record JobQuestion(long id, JobOwner owner) implements NodeQuestion {}

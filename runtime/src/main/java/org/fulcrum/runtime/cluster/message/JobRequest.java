@@ -29,7 +29,11 @@ public record JobRequest(
         DRAIN_PLAN,
         DRAIN_STATE,
         /** Lists the processes of users that Fulcrum does not manage. */
-        UNMANAGED;
+        UNMANAGED,
+        /** Lists the jobs as a console needs them. */
+        OVERVIEW,
+        /** Frees the job that {@code text} names from the streams of a drained node. */
+        FREE;
 
         /** Returns whether the answer may take longer than the timeout of a question. */
         public boolean isSlow() {

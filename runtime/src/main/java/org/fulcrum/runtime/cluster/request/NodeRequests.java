@@ -8,11 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -254,6 +256,26 @@ public final class NodeRequests implements Peers, AutoCloseable {
                 node, caller, question, ControlMessage.JobControlAnswer.class, ControlMessage.JobControlAnswer::json);
     }
 
+    /** Asks which name and role a node gives a caller. */
+    public CompletableFuture<Access> access(String node, Caller caller) {
+        return ask(
+                node,
+                caller,
+                new ControlMessage.AccessQuestion(nextId()),
+                ControlMessage.AccessAnswer.class,
+                ControlMessage.AccessAnswer::access);
+    }
+
+    /** Asks whose guests a node accepts, or lets the node ask the nodes of other sites. */
+    public CompletableFuture<List<NodePartners>> partners(String node, boolean ofOtherSites, Caller caller) {
+        return ask(
+                node,
+                caller,
+                new ControlMessage.PartnersQuestion(nextId(), ofOtherSites),
+                ControlMessage.PartnersAnswer.class,
+                ControlMessage.PartnersAnswer::nodes);
+    }
+
     /** Orders the move of a whole job at its home node. */
     public CompletableFuture<MoveResult> moveJob(String node, JobRequest request, Caller caller) {
         var question = new ControlMessage.JobControlQuestion(nextId(), request);
@@ -358,6 +380,8 @@ public final class NodeRequests implements Peers, AutoCloseable {
         if (request.question() instanceof ControlMessage.ForbidPlanQuestion
                 || request.question() instanceof ControlMessage.ListsQuestion
                 || request.question() instanceof ControlMessage.CancelQuestion
+                || request.question() instanceof ControlMessage.AccessQuestion
+                || request.question() instanceof ControlMessage.PartnersQuestion
                 || request.question() instanceof ControlMessage.JobControlQuestion) {
             // An older node would close the connection, with all other questions on it.
             if (directory.runsEarlierRelease(node)) {

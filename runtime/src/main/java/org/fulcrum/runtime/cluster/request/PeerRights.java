@@ -49,6 +49,7 @@ record PeerRights(Credentials credentials, MemberDirectory directory, PeerReques
             case ControlMessage.MoveQuestion q ->
                 !q.order().allowsCpuMismatch() && mayMove(site, q.pid(), Optional.of(q.destination()));
             case ControlMessage.FilesQuestion q -> q.user().site().equals(site) && handler.acceptsGuestsOf(site);
+            case ControlMessage.PartnersQuestion q -> !q.ofOtherSites() && handler.isAttached(site);
             case ControlMessage.ListsQuestion q -> handler.isAttached(site);
             case ControlMessage.MailQuestion q -> handler.mayAskForMailbox(site, q.query());
             default -> false;

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.cluster.request;
 
+import java.util.List;
 import java.util.Map;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
@@ -16,4 +18,7 @@ public interface PolicyOrders {
 
     /** Forbids the node or person with a name, or allows it again. Possible error: {@code bad-policy}. */
     VersionedPolicy forbid(String name, boolean forbidden, Caller caller) throws OperatorException;
+
+    /** Returns whose guests this node accepts, as far as a site may know this. Or asks the nodes of other sites. */
+    List<NodePartners> partners(String askingSite, boolean ofOtherSites);
 }

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Verdict;
@@ -175,6 +176,11 @@ final class RequestDispatcher {
                 new ControlMessage.FilesAnswer(id, handler.compareFiles(q.user(), q.files()));
             case ControlMessage.MailQuestion q -> new ControlMessage.MailAnswer(id, findMailbox(peer, q.query()));
 
+            case ControlMessage.AccessQuestion q ->
+                new ControlMessage.AccessAnswer(
+                        id, new Access(caller.name(), caller.role().word()));
+            case ControlMessage.PartnersQuestion q ->
+                new ControlMessage.PartnersAnswer(id, policy.partners(peer.site(), q.ofOtherSites()));
             case ControlMessage.JobControlQuestion q -> jobs.answer(q, caller);
             case ControlMessage.ArchiveQuestion q -> archive.read(q, caller);
             case ControlMessage.DismissQuestion q -> archive.dismiss(q, caller);

@@ -50,6 +50,9 @@ public record Policy(Map<String, String> settings) {
         others.put(name, value);
         others.remove(DETACHED, NO_NAMES);
         others.remove(FORBIDDEN, NO_NAMES);
+        if (PartnerSettings.isKey(name)) {
+            PartnerSettings.tidy(others, name);
+        }
         Map<String, String> ordered = new LinkedHashMap<>();
         APPLIED_FIRST.stream().filter(others::containsKey).forEach(n -> ordered.put(n, others.get(n)));
         others.forEach(ordered::putIfAbsent);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * parameters.
  */
 public final class PolicyText {
-    private static final Pattern SITE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+    static final Pattern SITE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Map<String, BiFunction<Parameters, Double, Parameters>> NUMBER_SETTERS = numberSetters();
 
     private PolicyText() {}
@@ -63,13 +63,17 @@ public final class PolicyText {
         if (name.equals("detached")) {
             return checkDetached(p, value);
         }
+        if (PartnerSettings.isKey(name)) {
+            PartnerSettings.check(name, value);
+            return p;
+        }
         if (name.equals("forbidden")) {
             return checkForbidden(p, value);
         }
         BiFunction<Parameters, Double, Parameters> number = NUMBER_SETTERS.get(name);
         if (number == null) {
             throw new IllegalArgumentException("no parameter is named '" + name
-                    + "'; the parameters are automation, aggressiveness, detached, forbidden, jobMoves, "
+                    + "'; the parameters are automation, aggressiveness, detached, forbidden, jobMoves, partners, public, "
                     + String.join(", ", NUMBER_SETTERS.keySet()));
         }
         return number.apply(p, Double.valueOf(value));

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
@@ -73,7 +74,7 @@ public interface JobMoves {
     Set<String> relayedJobs();
 
     /** Begins to free these jobs from the streams of this node. */
-    void freeRelayedJobs();
+    void freeRelayedJobs(Predicate<String> isMeant);
 
     /** Returns whether a shutdown may have sent a signal to a process that stands in for a job. May wait for 2 s. */
     boolean isOfShutdown(int signal, int senderPid, boolean isFromOwner);

@@ -16,8 +16,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -183,7 +185,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
                 new ProcessKey(context().self(), job.firstPid()),
                 context().self(),
                 node,
-                "",
+                Activity.reasonOfJob(job.id()),
                 options.cause(),
                 options.timing());
         MoveResult result = new MoveResult.Ended();
@@ -194,7 +196,9 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         } catch (IOException | RuntimeException e) {
             result = new MoveResult.Refused(List.of(failure(job, e)));
         } finally {
-            activities.forget(progress); // the events of jobs report the end
+            if (result instanceof MoveResult.Refused) {
+                activities.forget(progress); // a drain asks many nodes, again and again
+            }
             progress.finish(result);
         }
         if (result.succeeded()) {
@@ -253,8 +257,8 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     }
 
     @Override
-    public void freeRelayedJobs() {
-        pumps.freeJobs();
+    public void freeRelayedJobs(Predicate<String> isMeant) {
+        pumps.freeJobs(isMeant);
     }
 
     @Override

@@ -170,9 +170,12 @@ final class Pumps {
         return atCallers().stream().map(PumpRecord::jobId).collect(Collectors.toSet());
     }
 
-    /** Begins to free all jobs from the streams of this node. */
-    void freeJobs() {
+    /** Begins to free the jobs with some ids from the streams of this node. */
+    void freeJobs(Predicate<String> isMeant) {
         for (PumpRecord record : atCallers()) {
+            if (!isMeant.test(record.jobId())) {
+                continue;
+            }
             try (Pump pump = new Pump(record.process())) {
                 pump.order(Pump.Order.FREE);
             }

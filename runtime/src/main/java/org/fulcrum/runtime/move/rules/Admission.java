@@ -2,6 +2,7 @@ package org.fulcrum.runtime.move.rules;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -96,17 +97,22 @@ public final class Admission {
         return reasons;
     }
 
+    private static String megabytes(long bytes) {
+        return bytes > 0 && bytes < 10_000_000
+                ? String.format(Locale.ROOT, "%.1f", Math.max(0.1, bytes / 1e6))
+                : Long.toString(Math.round(Math.max(0, bytes) / 1e6));
+    }
+
     private void addRoomReasons(String subject, long bytes, Reservation.Cpu cpu, List<Reason> reasons) {
         long available = guestBodies.promises().unpromised(availableBytes);
         if (bytes < 0 || bytes > available - SPARE_BYTES) {
-            reasons.add(
-                    Finding.NO_MEMORY.blocker("%s has %.0f MB free, the %s needs %.0f MB, and %.0f MB must stay free"
-                            .formatted(
-                                    settings.nodeName(),
-                                    Math.max(0, available) / 1e6,
-                                    subject,
-                                    bytes / 1e6,
-                                    SPARE_BYTES / 1e6)));
+            reasons.add(Finding.NO_MEMORY.blocker("%s has %s MB free, the %s needs %s MB, and %s MB must stay free"
+                    .formatted(
+                            settings.nodeName(),
+                            megabytes(available),
+                            subject,
+                            megabytes(bytes),
+                            megabytes(SPARE_BYTES))));
         }
         addProcessorReasons(cpu, reasons);
     }

@@ -50,6 +50,8 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                 on(Action.KEY, node, (q.forbidden() ? "forbid " : "allow ") + q.name());
             case ControlMessage.ForbidPlanQuestion q -> on(Action.KEY_PLAN, node, q.name());
             case ControlMessage.ListsQuestion q -> on(Action.VIEW, node, "programs");
+            case ControlMessage.AccessQuestion q -> on(Action.VIEW, node, "role");
+            case ControlMessage.PartnersQuestion q -> on(Action.VIEW, node, "partners");
             case ControlMessage.KeysQuestion q -> on(Action.VIEW, node, "keys");
             case ControlMessage.CommandsQuestion q -> on(Action.VIEW, node, "command lines");
             case ControlMessage.ArchiveQuestion q -> on(Action.VIEW, node, "archive");
@@ -69,7 +71,8 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
         String job = "job " + request.job();
         String nohup = request.nohup() ? " --nohup" : "";
         return switch (request.kind()) {
-            case LIST, IDENTIFY -> on(Action.VIEW, node, "jobs");
+            case FREE -> on(Action.DRAIN, node, "free " + request.text());
+            case LIST, IDENTIFY, OVERVIEW -> on(Action.VIEW, node, "jobs");
             case EXPLAIN -> on(Action.EXPLAIN, node, request.pid(), job);
             case MIGRATE -> on(Action.MIGRATE, node, request.pid(), job + " to " + request.text() + nohup);
             case KILL -> on(Action.KILL, node, request.pid(), job + " with signal " + request.number());

@@ -146,7 +146,17 @@ public final class NodeArchive implements AutoCloseable {
     /** Records what has changed in this node's own report. */
     public void ownReportChanged(NodeReport report) {
         long now = System.currentTimeMillis();
-        submit(() -> ownEvents.reportChanged(report, now));
+        submit(() -> {
+            ownEvents.reportChanged(report, now);
+            ownEvents.guestsChanged(report, this::siteOf, now);
+        });
+    }
+
+    private Optional<String> siteOf(String node) {
+        return membership.clusterState().rows().stream()
+                .filter(row -> row.name().equals(node))
+                .map(row -> row.report().site())
+                .findFirst();
     }
 
     void requestEnded(Request request, ControlMessage.Answer answer) {

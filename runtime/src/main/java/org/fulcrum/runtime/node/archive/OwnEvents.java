@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
@@ -17,6 +18,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
@@ -38,6 +40,7 @@ final class OwnEvents {
     private final long incarnation;
     private final Consumer<StoredEvent> sink;
     private final Map<Failure, Long> failedAtMillis = new HashMap<>();
+    private final Map<ProcessKey, String> siteByGuest = new HashMap<>();
     private Set<Integer> lostPids = Set.of();
     private boolean drained;
     private long count;
@@ -196,5 +199,39 @@ final class OwnEvents {
                             self + " is drained: no program runs there")
                     .orderedBy(availability.orderedBy(), false, availability.reason()));
         }
+    }
+
+    /**
+     * Records the arrival and the departure of guests from other sites. Their moves are events only at their own site.
+     */
+    void guestsChanged(NodeReport own, Function<String, Optional<String>> siteOf, long nowMillis) {
+        Set<ProcessKey> present = own.guests().stream().map(GuestReport::key).collect(Collectors.toSet());
+        for (ProcessKey guest : present) {
+            if (!siteByGuest.containsKey(guest)) {
+                siteOf.apply(guest.home()).ifPresent(site -> {
+                    siteByGuest.put(guest, site);
+                    if (!site.equals(own.site())) {
+                        guestEvent(
+                                guest,
+                                guest.home(),
+                                self,
+                                "a guest of site " + site + " has arrived on " + self,
+                                nowMillis);
+                    }
+                });
+            }
+        }
+        siteByGuest.forEach((guest, site) -> {
+            if (!present.contains(guest) && !site.equals(own.site())) {
+                guestEvent(
+                        guest, self, "", "a guest of site " + site + " has left " + self + ", or has ended", nowMillis);
+            }
+        });
+        siteByGuest.keySet().retainAll(present);
+    }
+
+    private void guestEvent(ProcessKey guest, String from, String to, String detail, long nowMillis) {
+        sink.accept(event(nowMillis, ClusterEvent.Kind.MOVE, from, ClusterEvent.Result.DONE, detail)
+                .about(new StoredProgram(guest.home(), guest.pid(), StoredProgram.FOREIGN_UID, "", ""), to));
     }
 }

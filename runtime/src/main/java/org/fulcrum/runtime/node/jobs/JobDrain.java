@@ -42,6 +42,7 @@ final class JobDrain {
     private static final long FIRST_RETRY_MILLIS = 1_000;
     private static final long MAX_RETRY_MILLIS = 30_000;
     private static final int MAX_WARNINGS = 100;
+    private static final int MAX_FREED = 4096;
 
     private record Flight(long startMillis, long bytes) {}
 
@@ -54,6 +55,7 @@ final class JobDrain {
     private final Map<String, Flight> flights = new ConcurrentHashMap<>();
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
     private final Map<String, JobSize> sizes = new HashMap<>();
+    private final Set<String> freed = ConcurrentHashMap.newKeySet();
     private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
     JobDrain(JobMover mover, Executor threads, LongSupplier clockMillis) {
@@ -67,6 +69,7 @@ final class JobDrain {
     synchronized void reset() {
         failures.clear();
         sizes.clear();
+        freed.clear();
     }
 
     /** Starts the moves that are due. */
@@ -100,7 +103,12 @@ final class JobDrain {
             double part = (bytes + 1.0)
                     / (sizes.values().stream().mapToLong(JobSize::bytes).sum() + 1.0);
             threads.execute(() -> move(new JobMover.Order(
-                    job, JobMover.BEST, options(order, part), askedBy, JobMover.Origin.DRAIN, "its node is drained")));
+                    job,
+                    JobMover.BEST,
+                    options(order, job, part),
+                    askedBy,
+                    JobMover.Origin.DRAIN,
+                    "its node is drained")));
         }
     }
 
@@ -130,9 +138,9 @@ final class JobDrain {
                 : Comparator.comparingLong(JobSize::bytes).reversed();
     }
 
-    private static JobMoves.Options options(JobDrainOrder order, double partOfTime) {
+    private JobMoves.Options options(JobDrainOrder order, Job job, double partOfTime) {
         return new JobMoves.Options(
-                order.nohup(), false, MoveTiming.before(order.deadline(), partOfTime), MoveCause.DRAIN);
+                isFreed(order, job.id()), false, MoveTiming.before(order.deadline(), partOfTime), MoveCause.DRAIN);
     }
 
     private void move(JobMover.Order order) {
@@ -164,8 +172,25 @@ final class JobDrain {
         return List.copyOf(warnings);
     }
 
-    void clearWarnings() {
+    /** Forgets what belonged to an order that no longer stands. */
+    void forgetOrder() {
         warnings.clear();
+        freed.clear();
+    }
+
+    /** Lets one job lose its terminal and its pipes. */
+    void free(String subject) throws OperatorException {
+        if (freed.size() >= MAX_FREED) {
+            throw new OperatorException(
+                    "bad-request",
+                    "at most " + MAX_FREED + " jobs can be freed singly; use `fulcrum drain --jobs --nohup`");
+        }
+        freed.add(subject);
+        failures.remove(subject);
+    }
+
+    boolean isFreed(JobDrainOrder order, String subject) {
+        return order.nohup() || freed.contains(subject);
     }
 
     private void storeFailure(String id, String text, boolean isTemporary) {
@@ -195,14 +220,15 @@ final class JobDrain {
         JobTargets choice = mover.targets().preview();
         List<JobDrainPlan.Step> steps = new ArrayList<>();
         for (Job job : sorted(registry.running(), order, new HashMap<>())) {
-            JobMover.Preview preview = mover.explainBest(job, options(order, 1), choice);
+            JobMover.Preview preview = mover.explainBest(job, options(order, job, 1), choice);
             Verdict verdict = preview.verdict();
             steps.add(new JobDrainPlan.Step(
                     job.id(),
                     job.command(),
                     verdict.possible() ? preview.target() : null,
                     verdict.estimatedBytes(),
-                    verdict.reasons()));
+                    verdict.reasons(),
+                    verdict.estimatedTotalMillis()));
         }
         return steps;
     }

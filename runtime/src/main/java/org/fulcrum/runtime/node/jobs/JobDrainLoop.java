@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
@@ -22,7 +23,7 @@ final class JobDrainLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobDrainLoop.class);
     private static final long POLL_NANOS = 500_000_000;
     private static final int MAX_LINE_CHARS = 400;
-    private static final List<String> UNCHECKED = List.of("the jobs have not been checked yet");
+    private static final List<NodeNeed> UNCHECKED = List.of(NodeNeed.UNCHECKED);
 
     private final String self;
     private final NodeDrain nodeDrain;
@@ -30,7 +31,7 @@ final class JobDrainLoop implements AutoCloseable {
     private final SwitchOffCheck check;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = Thread.ofPlatform().daemon().name("job drain").unstarted(this::run);
-    private volatile List<String> needs = UNCHECKED;
+    private volatile List<NodeNeed> needs = UNCHECKED;
     private volatile boolean closed;
 
     JobDrainLoop(String self, NodeDrain nodeDrain, JobMover mover, Engine engine, CallerTies callers) {
@@ -41,7 +42,7 @@ final class JobDrainLoop implements AutoCloseable {
     }
 
     void start() {
-        nodeDrain.setJobNeeds(() -> needs);
+        nodeDrain.setJobNeeds(() -> shortened(lines(needs)));
         thread.start();
     }
 
@@ -85,10 +86,10 @@ final class JobDrainLoop implements AutoCloseable {
                 .ifPresentOrElse(
                         order -> {
                             drain.startMoves(order, nodeDrain.availability().orderedBy());
-                            check.callers().release(order.nohup());
-                            needs = shortened(check.needs());
+                            check.callers().release(subject -> drain.isFreed(order, subject));
+                            needs = check.needs();
                         },
-                        drain::clearWarnings);
+                        drain::forgetOrder);
     }
 
     private static List<String> shortened(List<String> lines) {
@@ -99,16 +100,32 @@ final class JobDrainLoop implements AutoCloseable {
 
     /** Returns the progress. Checks the node again unless a job is moving, so an empty list is never outdated. */
     JobDrainState state() {
-        List<String> latest = needs;
+        List<NodeNeed> latest = needs;
         long moveMillis = drain.longestMoveMillis();
-        List<String> all = new ArrayList<>(check.guests(nodeDrain.availability().stuck()));
+        List<NodeNeed> all =
+                new ArrayList<>(check.guests(nodeDrain.availability().stuck()));
         all.addAll(moveMillis > 0 && !latest.isEmpty() && !latest.equals(UNCHECKED) ? latest : check.needs());
-        return new JobDrainState(self, nodeDrain.jobOrder().isPresent(), moveMillis, all, shortened(drain.warnings()));
+        return new JobDrainState(
+                self, nodeDrain.jobOrder().isPresent(), moveMillis, lines(all), shortened(drain.warnings()), all);
     }
 
     JobDrainPlan plan(JobDrainOrder order) {
-        return new JobDrainPlan(
-                self, drain.plan(order), order.nohup() ? check.processesWithoutJob() : check.lastingNeeds());
+        List<NodeNeed> lasting = order.nohup() ? check.processesWithoutJob() : check.lastingNeeds();
+        return new JobDrainPlan(self, drain.plan(order), lines(lasting), lasting);
+    }
+
+    private static List<String> lines(List<NodeNeed> all) {
+        return all.stream().map(NodeNeed::describe).toList();
+    }
+
+    /** Lets the current drain treat one job as with {@code --nohup}. Returns the subject. */
+    String free(String subject) throws OperatorException {
+        if (nodeDrain.jobOrder().isEmpty()) {
+            throw new OperatorException("not-drained", self + " is not being drained of its jobs");
+        }
+        drain.free(subject);
+        wakeUps.release();
+        return subject;
     }
 
     List<String> unmanaged(IntFunction<String> userNames) {

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.jobs;
 
 import java.util.List;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.job.NodeNeed;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,8 +10,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param jobs in the order of their departure
  * @param needs other users of the node, which the drain does not move
+ * @param needDetails the same in parts
  */
-public record JobDrainPlan(String node, List<Step> jobs, List<String> needs) {
+public record JobDrainPlan(String node, List<Step> jobs, List<String> needs, List<NodeNeed> needDetails) {
     /** One job. {@code to} is null if the job would stay. */
-    public record Step(String id, String command, @Nullable String to, long bytes, List<Reason> reasons) {}
+    public record Step(
+            String id,
+            String command,
+            @Nullable String to,
+            long bytes,
+            List<Reason> reasons,
+            double estimatedTotalMillis) {}
 }

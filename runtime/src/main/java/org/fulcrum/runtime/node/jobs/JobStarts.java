@@ -27,9 +27,11 @@ public final class JobStarts {
     private static final Pattern MPI_STARTER = Pattern.compile(".*/(orterun|orted|mpirun|prte|prted)");
 
     private final JobRegistry registry;
+    private final Ranks ranks;
     private final IntFunction<String> userNames;
 
-    JobStarts(JobRegistry registry, IntFunction<String> userNames) {
+    JobStarts(JobRegistry registry, IntFunction<String> userNames, Ranks ranks) {
+        this.ranks = ranks;
         this.registry = registry;
         this.userNames = userNames;
     }
@@ -44,6 +46,7 @@ public final class JobStarts {
                                 .matcher(ProcFs.executable(parent).orElse(""))
                                 .matches()
                         && ProcFs.realId(parent, "Uid").equals(ProcFs.realId(pid, "Uid")));
+        starter.ifPresent(_ -> ranks.of(pid)); // stores the rank while the process is at home
         try {
             String command = starter.isPresent()
                     ? CommandLine.of(starter.get())

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.JobConnections;
@@ -23,6 +24,7 @@ import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.node.socket.ApiJson;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.scheduling.JobSteering;
 import org.fulcrum.runtime.scheduling.NodeDrain;
@@ -55,6 +57,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     private final JobRegistry registry;
     private final JobListing listing;
     private final JobOrders orders;
+    private final JobOverview overview;
     private final JobDrainLoop drain;
 
     /** Reads the stored jobs. */
@@ -65,6 +68,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
         events = new JobEvents(parts.archive::jobChanged);
         registry = new JobRegistry(stateDirectory, parts.moves, JobRegistry.currentBoot(), events::lost);
         listing = new JobListing(self, registry, parts.moves, parts.engine::homeProcesses);
+        overview = new JobOverview(listing);
         JobMover mover = new JobMover(registry, parts.moves, new JobTargets(this::candidates), events::moveEnded);
         orders = new JobOrders(self, registry, parts.moves, mover, events, site);
         drain = new JobDrainLoop(
@@ -79,7 +83,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     }
 
     public JobStarts starts() {
-        return new JobStarts(registry, this::userName);
+        return new JobStarts(registry, this::userName, overview.ranks());
     }
 
     public JobSteering.Jobs forBalance() {
@@ -136,6 +140,9 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                 case MoveResult result -> new ControlMessage.MoveEnded(question.id(), result);
                 case NodeAvailability availability ->
                     new ControlMessage.AvailabilityAnswer(question.id(), availability);
+                case HomeJobs jobs ->
+                    new ControlMessage.JobControlAnswer(
+                            question.id(), ApiJson.write(jobs).toString());
                 default -> new ControlMessage.JobControlAnswer(question.id(), JobJson.GSON.toJson(value));
             };
         } catch (InterruptedException stopped) {
@@ -151,11 +158,9 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
 
     private Object carryOut(JobRequest request, Caller caller) throws OperatorException {
         return switch (request.kind()) {
-            case LIST ->
-                listing.rows(
-                        request.job(),
-                        new Visibility(
-                                caller, caller.role().includes(Role.OPERATOR) || parts.people.isViewer(caller.uid())));
+            case LIST -> listing.rows(request.job(), viewOf(caller));
+            case OVERVIEW -> overview.of(viewOf(caller));
+            case FREE -> drain.free(request.text());
             case IDENTIFY ->
                 registry.identify(request.pid())
                         .orElseThrow(() -> new OperatorException(
@@ -175,6 +180,15 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
             case DRAIN_STATE -> drain.state();
             case UNMANAGED -> drain.unmanaged(this::userName);
         };
+    }
+
+    /** A caller without an account here has a certificate that permits to see the cluster. */
+    private Visibility viewOf(Caller caller) {
+        return new Visibility(
+                caller,
+                caller.role().includes(Role.OPERATOR)
+                        || caller.uid() == Caller.NO_UID
+                        || parts.people.isViewer(caller.uid()));
     }
 
     private static JobDrainOrder drainOrder(JobRequest request) {

@@ -11,6 +11,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
@@ -22,18 +23,19 @@ record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engi
     /** Lower user ids belong to services (login.defs(5)). */
     private static final int FIRST_USER_ID = 1000;
 
-    /** Returns one line per job or process that needs this node, without the guests. */
-    List<String> needs() {
+    /** Returns the jobs and processes that need this node, without the guests. */
+    List<NodeNeed> needs() {
         // A job passes through these lists in this order, so a job that arrives or leaves meanwhile is not missed.
         Map<String, String> jobs = new LinkedHashMap<>();
         addOpenMoves(jobs);
         registry.running()
                 .forEach(job ->
-                        jobs.putIfAbsent(job.id(), drain.obstacle(job.id()).orElse("has not left yet")));
-        registry.claimedIds().forEach(id -> jobs.putIfAbsent(id, "is moving"));
+                        jobs.putIfAbsent(job.id(), drain.obstacle(job.id()).orElse(NodeNeed.WAITING)));
+        registry.claimedIds().forEach(id -> jobs.putIfAbsent(id, NodeNeed.MOVING));
         addOpenMoves(jobs);
         return Stream.concat(
-                        jobs.entrySet().stream().map(job -> "job " + job.getKey() + ": " + job.getValue()),
+                        jobs.entrySet().stream()
+                                .map(job -> new NodeNeed(NodeNeed.Kind.JOB, job.getKey(), job.getValue())),
                         lastingNeeds().stream())
                 .toList();
     }
@@ -42,19 +44,19 @@ record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engi
         for (JobMoves.OpenMove move : moves.openMoves()) {
             jobs.put(
                     move.job().id(),
-                    move.doubt().map(cause -> "is in doubt: " + cause).orElse("is moving"));
+                    move.doubt().map(cause -> "is in doubt: " + cause).orElse(NodeNeed.MOVING));
         }
     }
 
     /** Returns the needs that no move of a drain ends. */
-    List<String> lastingNeeds() {
+    List<NodeNeed> lastingNeeds() {
         return Stream.concat(callers.needs().stream(), processesWithoutJob().stream())
                 .toList();
     }
 
     /** Returns the needs that remain if {@code --nohup} also frees all jobs from their callers. */
-    List<String> processesWithoutJob() {
-        List<String> needs = new ArrayList<>();
+    List<NodeNeed> processesWithoutJob() {
+        List<NodeNeed> needs = new ArrayList<>();
         List<ProcessStatus> managed = engine.homeProcesses();
         Set<Integer> members = allMembers();
         for (ProcessStatus process : managed) {
@@ -63,25 +65,29 @@ record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engi
                 String place = process.node().equals(process.key().home())
                         ? ""
                         : "runs on " + process.node() + " with its deputy here, and ";
-                needs.add("process " + process.key() + ": " + place + "belongs to no job; run `fulcrum adopt --job "
-                        + pid + "`");
+                needs.add(new NodeNeed(
+                        NodeNeed.Kind.PROCESS,
+                        process.key().toString(),
+                        place + "belongs to no job; run `fulcrum adopt --job " + pid + "`"));
             }
         }
         return needs;
     }
 
-    /** Returns one line per guest. {@code stuck} has the obstacles of guests, each after the key and a colon. */
-    List<String> guests(List<String> stuck) {
-        List<String> lines = new ArrayList<>(Collections.nCopies(engine.arrivingGuests(), "a guest is still arriving"));
-        engine.guests().stream()
-                .map(guest -> guest.key() + ": ")
-                .map(start -> "guest "
-                        + stuck.stream()
-                                .filter(line -> line.startsWith(start))
-                                .findFirst()
-                                .orElse(start + "has not left yet"))
-                .forEach(lines::add);
-        return lines;
+    /** Returns one need per guest. {@code stuck} has the obstacles of guests, each after the key and a colon. */
+    List<NodeNeed> guests(List<String> stuck) {
+        List<NodeNeed> needs = new ArrayList<>(Collections.nCopies(
+                engine.arrivingGuests(), new NodeNeed(NodeNeed.Kind.GUEST, "", "a guest is still arriving")));
+        engine.guests().forEach(guest -> {
+            String start = guest.key() + ": ";
+            String text = stuck.stream()
+                    .filter(line -> line.startsWith(start))
+                    .map(line -> line.substring(start.length()))
+                    .findFirst()
+                    .orElse(NodeNeed.WAITING);
+            needs.add(new NodeNeed(NodeNeed.Kind.GUEST, guest.key().toString(), text));
+        });
+        return needs;
     }
 
     /** Returns one line per process of a user that Fulcrum does not manage. */

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.operator;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -8,13 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
@@ -203,11 +207,26 @@ public class ClusterOperator implements Operator {
         return orderPolicy(node -> member.requests().forbid(node, name, forbidden, caller));
     }
 
+    @Override
+    public CompletableFuture<Access> access() {
+        return atOneNode(node -> member.requests().access(node, caller));
+    }
+
+    @Override
+    public CompletableFuture<List<NodePartners>> partners() {
+        return atOneNode(node -> runAsync(() -> PartnerSurvey.ofAllSites(member.membership(), node, caller)));
+    }
+
+    @Override
+    public Jobs jobs() {
+        return new JobOperator(member.requests(), caller);
+    }
+
     /**
-     * Sends an order for the policy to this node. An observer uses the first node that has recent news, so its orders
-     * build on each other.
+     * Sends a request to this node. An observer uses the first node that has recent news, so its orders build on each
+     * other.
      */
-    private CompletableFuture<PolicySnapshot> orderPolicy(Function<String, CompletableFuture<VersionedPolicy>> order) {
+    private <T> CompletableFuture<T> atOneNode(Function<String, CompletableFuture<T>> request) {
         Optional<String> node = member.nodeParts().isPresent()
                 ? Optional.of(member.self())
                 : member.membership().otherNodesOfSite().stream()
@@ -215,11 +234,13 @@ public class ClusterOperator implements Operator {
                                         (MemberTable.Row<NodeReport> row) -> Math.max(row.ageMillis(), RECENT_MILLIS))
                                 .thenComparing(MemberTable.Row::name))
                         .map(MemberTable.Row::name);
-        if (node.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    new OperatorException("no-node", "no node is known that could change the policy"));
-        }
-        return order.apply(node.get()).thenApply(changed -> {
+        return node.map(request)
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new OperatorException("no-node", "no node of the local site is known")));
+    }
+
+    private CompletableFuture<PolicySnapshot> orderPolicy(Function<String, CompletableFuture<VersionedPolicy>> order) {
+        return atOneNode(order).thenApply(changed -> {
             PolicyKeeper policy = member.membership().policy();
             policy.receive(changed);
             member.clusterState().markChanged();

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.node.socket.ApiJson;
 
 /**
@@ -36,6 +37,25 @@ final class ConsoleCalls {
             case "policy" -> operator.changePolicy(fields.textMap("changes"));
             case "site" -> operator.orderSite(fields.text("site"), NodeVerbs.siteOrder(fields.text("order")));
             case "dismiss" -> operator.dismissLoss(fields.text("node"));
+            case "access" -> operator.access();
+            case "partners" -> operator.partners();
+            case "jobs" -> operator.jobs().ofNode(fields.text("node"));
+            case "job-explain" -> operator.jobs().explain(job(fields), Destination.parse(fields.text("to")));
+            case "job-migrate" -> operator.jobs().move(job(fields), Destination.parse(fields.text("to")));
+            case "job-kill" -> operator.jobs().signal(job(fields), fields.number("signal"));
+            case "job-drain-plan" -> operator.jobs().planDrain(fields.text("node"));
+            case "job-drain" ->
+                operator.jobs()
+                        .drain(
+                                fields.text("node"),
+                                fields.optionalText("reason").orElse(""),
+                                fields.optionalText("deadlineSeconds")
+                                                .orElse("0")
+                                                .equals("0")
+                                        ? 0
+                                        : fields.number("deadlineSeconds"));
+            case "job-drain-state" -> operator.jobs().drainState(fields.text("node"));
+            case "job-free" -> operator.jobs().free(fields.text("node"), fields.text("job"));
             case "events" -> operator.archive().events(fields.time("since"));
             case "node-samples" -> operator.archive().nodeSamples(fields.text("node"));
             case "cluster-samples" -> operator.archive().clusterSamples();
@@ -46,5 +66,9 @@ final class ConsoleCalls {
         return LocalReplies.ok(
                 "value",
                 ApiJson.write(LocalReplies.awaitAtMost(pending, Long.MAX_VALUE).orElseThrow()));
+    }
+
+    private static JobKey job(RequestFields fields) throws OperatorException {
+        return new JobKey(fields.text("job"), fields.text("home"), fields.number("pid"));
     }
 }

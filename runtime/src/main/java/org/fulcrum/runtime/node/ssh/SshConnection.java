@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -19,10 +20,12 @@ import org.fulcrum.runtime.api.Connection;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.EventList;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
@@ -115,7 +118,7 @@ public final class SshConnection implements Connection, Archive {
         }
     }
 
-    private <T> CompletableFuture<T> call(String call, Map<String, ?> fields, Class<T> type) {
+    <T> CompletableFuture<T> call(String call, Map<String, ?> fields, Class<T> type) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -194,6 +197,21 @@ public final class SshConnection implements Connection, Archive {
     @Override
     public CompletableFuture<NodeLoss> dismissLoss(String node) {
         return call("dismiss", Map.of("node", node), NodeLoss.class);
+    }
+
+    @Override
+    public CompletableFuture<Access> access() {
+        return call("access", Map.of(), Access.class);
+    }
+
+    @Override
+    public CompletableFuture<List<NodePartners>> partners() {
+        return call("partners", Map.of(), NodePartners[].class).thenApply(List::of);
+    }
+
+    @Override
+    public Jobs jobs() {
+        return new SshJobs(this);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.DrainPlan;
@@ -18,6 +19,7 @@ import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -164,6 +166,12 @@ public final class Samples {
                         10, Verdict.of(List.of(), 5, 6.5).withTotalMillis(70.5)));
         all.put("CancelQuestion", new ControlMessage.CancelQuestion(56, 4711));
         all.put("CancelAnswer", new ControlMessage.CancelAnswer(57, "n2"));
+        all.put("AccessQuestion", new ControlMessage.AccessQuestion(58));
+        all.put("AccessAnswer", new ControlMessage.AccessAnswer(59, new Access("al", "admin")));
+        all.put("PartnersQuestion", new ControlMessage.PartnersQuestion(60, true));
+        all.put(
+                "PartnersAnswer",
+                new ControlMessage.PartnersAnswer(61, List.of(new NodePartners("n1", "a", List.of("b"), true, false))));
         return all;
     }
 

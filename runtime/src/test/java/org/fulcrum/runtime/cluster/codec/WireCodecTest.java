@@ -57,7 +57,7 @@ class WireCodecTest {
     void everyMessageHasAGoldenSample() {
         long kinds =
                 Samples.all().values().stream().map(Object::getClass).distinct().count();
-        assertEquals(47, kinds);
+        assertEquals(51, kinds);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
@@ -96,7 +97,7 @@ public final class ScriptedJobMoves implements JobMoves {
     }
 
     @Override
-    public void freeRelayedJobs() {}
+    public void freeRelayedJobs(Predicate<String> isMeant) {}
 
     @Override
     public boolean isOfShutdown(int signal, int senderPid, boolean isFromOwner) {

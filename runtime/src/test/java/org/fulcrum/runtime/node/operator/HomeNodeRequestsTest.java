@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Destination;
@@ -77,7 +76,7 @@ class HomeNodeRequestsTest {
                 "n1",
                 clusterState::rows,
                 () -> Parameters.DEFAULT,
-                new PartnerSites("a", List.of(), false, Set::of),
+                new PartnerSites("a", List.of(), false, () -> PartnerSites.Orders.NONE),
                 new PeerEstimates(() -> 0));
         NodeDrain nodeDrain = new NodeDrain(
                 inputs,

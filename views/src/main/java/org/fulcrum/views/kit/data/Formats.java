@@ -12,6 +12,7 @@ import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
 
 /** Formats numbers as text, always with their unit. The decimal separator is always a point. */
@@ -226,6 +227,17 @@ public final class Formats {
         return text.isBlank() ? "(ended)" : text;
     }
 
+    /** Returns the short command of a running process, or the cause for which its command is unknown. */
+    public static String program(ProcessSnapshot process, int limit) {
+        if (!process.command().isBlank()) {
+            return shortCommand(process.command(), limit);
+        }
+        if (process.user().isEmpty()) {
+            return "(guest of another site)";
+        }
+        return process.threads() == 0 ? "(new)" : "(ended)"; // a node measures its processes once per second
+    }
+
     /** Returns the text for a step of a move. */
     public static String phase(MovePhase phase) {
         return switch (phase) {
@@ -264,7 +276,9 @@ public final class Formats {
     public static String result(MoveResult result) {
         return result instanceof MoveResult.Moved moved
                 ? "moved: " + cost(moved.cost())
-                : PlainText.of(result.describe());
+                : result instanceof MoveResult.Refused
+                        ? "refused: " + NodeWords.cause(result.describe())
+                        : NodeWords.of(result.describe());
     }
 
     private static String digits(double value) {

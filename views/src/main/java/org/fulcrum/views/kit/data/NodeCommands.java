@@ -11,6 +11,9 @@ public interface NodeCommands {
      */
     void drain(String node);
 
+    /** Opens the pane that gives all jobs of a node new homes, so that its machine can be switched off. */
+    void prepareSwitchOff(String node);
+
     /** Orders a node to take processes again. */
     void acceptProcesses(String node);
 }

@@ -35,6 +35,9 @@ public record Notice(Tone tone, String text, Optional<Action> action) {
     public interface Board {
         /** Shows a notice. */
         void show(Notice notice);
+
+        /** Removes a notice that no longer holds. */
+        default void withdraw(Notice notice) {}
     }
 
     /** Returns a notice without a button. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param running figures of the program; null if the program is unreachable, is lost or has ended
  * @param lost whether the program was lost with a node
  * @param unreachable whether the program may still run, but {@code node} gives no answer
+ * @param job the job for which this entry stands; {@code running} then has its total
  */
 public record ProgramEntry(
         ProcessKey key,
@@ -27,8 +28,40 @@ public record ProgramEntry(
         String command,
         @Nullable ProcessSnapshot running,
         boolean lost,
-        boolean unreachable) {
+        boolean unreachable,
+        Optional<JobEntry> job) {
     private static final int COMMAND_CHARACTERS = 160;
+
+    /** Creates the entry of a single program. */
+    public ProgramEntry(
+            ProcessKey key,
+            String node,
+            String user,
+            String command,
+            @Nullable ProcessSnapshot running,
+            boolean lost,
+            boolean unreachable) {
+        this(key, node, user, command, running, lost, unreachable, Optional.empty());
+    }
+
+    /** Returns the entry of a whole job. */
+    public static ProgramEntry of(JobEntry job) {
+        ProcessSnapshot total = job.total();
+        return new ProgramEntry(
+                total.key(),
+                job.home(),
+                total.user(),
+                total.command(),
+                job.hasEnded() ? null : total,
+                false,
+                false,
+                Optional.of(job));
+    }
+
+    /** Returns what identifies the entry in a table. A job keeps its id at a new home. */
+    public Object rowKey() {
+        return job.isPresent() ? job.get().id() : key;
+    }
 
     /** Returns the entry of a running program. */
     public static ProgramEntry of(ProcessSnapshot program) {
@@ -87,16 +120,25 @@ public record ProgramEntry(
 
     /** Returns this entry for a program that snapshots no longer list. */
     public ProgramEntry ended() {
-        return new ProgramEntry(key, node, user, command, null, false, false);
+        return new ProgramEntry(key, node, user, command, null, false, false, job);
     }
 
-    /** Returns whether the console can give orders for the program. Guests of other sites have no known owner. */
+    /**
+     * Returns whether the console can give orders for the entry as a process. Guests of other sites have no known
+     * owner.
+     */
     public boolean takesOrders() {
-        return running != null && !user.isEmpty();
+        return running != null && !user.isEmpty() && job.isEmpty();
     }
 
     /** Returns the command without directories. */
     public String name() {
+        if (job.isPresent()) {
+            return job.get().name();
+        }
+        if (running != null && command.isBlank()) {
+            return Formats.program(running, COMMAND_CHARACTERS);
+        }
         if (command.isBlank() && (lost || unreachable)) {
             return "(unknown command)";
         }
@@ -107,6 +149,9 @@ public record ProgramEntry(
 
     /** Returns the state in one or two words. */
     public String state() {
+        if (job.isPresent() && (running != null || job.get().hasEnded())) {
+            return job.get().state();
+        }
         if (unreachable) {
             return "unreachable";
         }
@@ -119,6 +164,13 @@ public record ProgramEntry(
     /** Returns a figure of a running program as text; empty for other programs. */
     public String figure(Function<ProcessSnapshot, String> text) {
         return Optional.ofNullable(running).map(text).orElse("");
+    }
+
+    /** Returns why the program or job cannot move; empty if nothing is known to prevent this. */
+    public String obstacle(SnapshotIndex cluster) {
+        return running == null
+                ? ""
+                : job.isPresent() ? job.get().job().obstacle() : cluster.jobs().obstacle(running);
     }
 
     /** Returns how a table marks the program. */

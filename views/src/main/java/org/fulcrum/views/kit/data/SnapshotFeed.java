@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotFeed implements AutoCloseable {
     private final AtomicReference<@Nullable SnapshotIndex> pending = new AtomicReference<>();
     private final Executor fxThread;
+    private final DetailsFetcher details;
     private final Consumer<SnapshotIndex> listener;
     private final Operator.Subscription subscription;
     private volatile boolean closed;
@@ -27,11 +28,12 @@ public final class SnapshotFeed implements AutoCloseable {
     public SnapshotFeed(Operator operator, Executor fxThread, Consumer<SnapshotIndex> listener) {
         this.fxThread = fxThread;
         this.listener = listener;
+        details = new DetailsFetcher(operator);
         this.subscription = operator.subscribe(this::offer);
     }
 
     private void offer(ClusterSnapshot snapshot) {
-        if (pending.getAndSet(new SnapshotIndex(snapshot)) == null) {
+        if (pending.getAndSet(new SnapshotIndex(snapshot, details.update(snapshot))) == null) {
             fxThread.execute(this::deliver);
         }
     }

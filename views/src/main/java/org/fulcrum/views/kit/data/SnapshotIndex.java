@@ -7,8 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -31,9 +33,18 @@ public final class SnapshotIndex {
     private final int awayCount;
     private final int runningCount;
 
-    /** Builds the index of a snapshot. */
+    private final ClusterDetails details;
+    private final JobIndex jobs;
+
+    /** Builds the index of a snapshot without details. */
     public SnapshotIndex(ClusterSnapshot snapshot) {
+        this(snapshot, ClusterDetails.NONE);
+    }
+
+    /** Builds the index of a snapshot. */
+    public SnapshotIndex(ClusterSnapshot snapshot, ClusterDetails details) {
         this.snapshot = snapshot;
+        this.details = details;
         nodes = snapshot.nodes().stream()
                 .filter(node -> !node.observer())
                 .sorted(Comparator.comparing(NodeSnapshot::name, NameOrder.INSTANCE))
@@ -57,6 +68,7 @@ public final class SnapshotIndex {
             }
         }
         awayCount = away;
+        jobs = new JobIndex(snapshot, details.jobs(), this::isDown);
         runningCount = programsByNode.values().stream().mapToInt(List::size).sum();
         programsByNode.replaceAll((node, programs) -> List.copyOf(programs));
         awayByHome.replaceAll((node, programs) -> List.copyOf(programs));
@@ -166,5 +178,74 @@ public final class SnapshotIndex {
     /** Returns the number of programs that run away from home. */
     public int awayCount() {
         return awayCount;
+    }
+
+    public JobIndex jobs() {
+        return jobs;
+    }
+
+    /** Returns the name and the role of the console's user. */
+    public Access access() {
+        return details.access();
+    }
+
+    /** Returns the site of a node, also of one that sends no news. */
+    public Optional<String> siteOf(String node) {
+        return node(node).map(NodeSnapshot::site).or(() -> partners(node).map(NodePartners::site));
+    }
+
+    /** Returns whose guests a node accepts; empty if the node has not answered. */
+    public Optional<NodePartners> partners(String node) {
+        return Optional.ofNullable(details.partners().get(node));
+    }
+
+    /** Returns the number of a node's programs that no list has. The home of a guest also lists the guest. */
+    public int omittedCount(NodeSnapshot node) {
+        if (node.omittedProcesses() == 0) {
+            return 0;
+        }
+        long guests = programsOn(node.name()).stream()
+                .filter(program -> !program.key().home().equals(node.name()))
+                .count();
+        return (int) Math.max(0, node.omittedProcesses() - Math.max(0, guests - node.guests()));
+    }
+
+    /** Returns the sites, without the figures of nodes that are down. */
+    public List<SiteSnapshot> sites() {
+        return snapshot.sites().stream().map(this::withoutDownNodes).toList();
+    }
+
+    private SiteSnapshot withoutDownNodes(SiteSnapshot site) {
+        List<NodeSnapshot> down = losses.keySet().stream()
+                .filter(this::isDown)
+                .flatMap(name -> node(name).stream())
+                .filter(node -> node.site().equals(site.name()))
+                .toList();
+        return new SiteSnapshot(
+                site.name(),
+                site.local(),
+                site.priority(),
+                site.attached(),
+                site.nodes() - down.size(),
+                site.cpuCount()
+                        - down.stream().mapToDouble(NodeSnapshot::cpuCount).sum(),
+                Math.max(
+                        0,
+                        site.demand()
+                                - down.stream()
+                                        .mapToDouble(NodeSnapshot::demand)
+                                        .sum()),
+                site.memoryTotalBytes()
+                        - down.stream()
+                                .mapToLong(NodeSnapshot::memoryTotalBytes)
+                                .sum(),
+                site.memoryAvailableBytes()
+                        - down.stream()
+                                .mapToLong(NodeSnapshot::memoryAvailableBytes)
+                                .sum(),
+                site.guestsHere(),
+                site.localProcessesThere(),
+                site.ageMillis(),
+                site.conflict());
     }
 }

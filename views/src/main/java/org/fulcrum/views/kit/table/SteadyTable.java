@@ -137,6 +137,13 @@ public final class SteadyTable<T> extends TableView<T> {
         return !items.isEmpty() && (isHover() || selectedCount() > MAX_MOVED_SELECTION);
     }
 
+    /** Returns whether the target of a mouse event is a part of a row with content. */
+    public boolean isRow(Object target) {
+        return target instanceof TableRow<?> row
+                ? !row.isEmpty()
+                : target instanceof Node node && isRow(node.getParent());
+    }
+
     /** Returns the rows that the table shows now. */
     public IndexedRows<T> rows() {
         return rows;

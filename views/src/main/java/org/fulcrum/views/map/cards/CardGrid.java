@@ -39,8 +39,8 @@ public final class CardGrid extends NodeGrid {
                 GAP,
                 card -> NodeCard.heightFor(
                         card,
-                        isLarge()
-                                ? ChipSlots.MAX
+                        model.hasFixedCards()
+                                ? model.maxChips()
                                 : pool.control(card).slots().slots().size()));
     }
 

@@ -1,17 +1,24 @@
 package org.fulcrum.views.map.cards;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javafx.scene.Node;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.views.kit.data.JobEntry;
+import org.fulcrum.views.kit.data.JobIndex;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.Trouble;
 
 /**
  * The cards and chips that the map needs now. A control lives as long as it stays on the map, so it keeps its keyboard
@@ -21,15 +28,22 @@ public final class CardPool {
     private final MapModel model;
     private final Function<String, NodeCard> newCard;
     private final Function<ProcessKey, ProcessChip> newChip;
+    private final Function<JobKey, JobChip> newJobChip;
     private final Map<String, NodeCard> cards = new LinkedHashMap<>();
     private final Map<ProcessKey, ProcessChip> chips = new HashMap<>();
+    private final Map<JobKey, JobChip> jobChips = new HashMap<>();
     private final Set<String> current = new HashSet<>();
     private final Set<ProcessKey> looseChips = new HashSet<>();
     private Optional<NodeCard> underPointer = Optional.empty();
-    private Set<ProcessKey> dragged = Set.of();
+
     private long sinceSnapshotMillis;
 
-    public CardPool(MapModel model, Function<String, NodeCard> newCard, Function<ProcessKey, ProcessChip> newChip) {
+    public CardPool(
+            MapModel model,
+            Function<String, NodeCard> newCard,
+            Function<ProcessKey, ProcessChip> newChip,
+            Function<JobKey, JobChip> newJobChip) {
+        this.newJobChip = newJobChip;
         this.model = model;
         this.newCard = newCard;
         this.newChip = newChip;
@@ -41,7 +55,6 @@ public final class CardPool {
         current.clear();
         looseChips.clear();
         underPointer = cards.values().stream().filter(Node::isHover).findFirst();
-        dragged = model.drag().map(drag -> Set.copyOf(drag.keys())).orElse(Set.of());
     }
 
     /** Returns the up-to-date control for a card. */
@@ -51,19 +64,47 @@ public final class CardPool {
         if (current.add(card.name())) {
             SnapshotIndex cluster = model.shown().orElseThrow();
             control.show(card, cluster, !model.showsPast());
+            List<ProcessSnapshot> subjects = subjects(card, cluster.jobs());
+            boolean showsMemory = Trouble.lacksMemory(card.node());
+            control.slots().limit(model.maxChips(), showsMemory);
             control.slots()
                     .update(
-                            card.processes(),
+                            subjects,
                             model::isOfInterest,
                             isNew ? ChipSlots.Freedom.ANY : freedom(control),
                             cluster.snapshot().takenAt().toEpochMilli());
-            control.showChips(this::chip, card.processes().size());
+            control.showChips(subject -> chip(subject, cluster.jobs(), showsMemory), subjects.size());
+            control.showRefusing(model.refusesDrag(card.node()));
             control.highlight(model.drag()
                     .filter(drag -> drag.over().equals(Optional.of(card.name())))
                     .flatMap(MapModel.Drag::preflight));
             control.updateAge(sinceSnapshotMillis);
         }
         return control;
+    }
+
+    /** Returns what gets a chip. The total of a job stands for those of its processes that run at home. */
+    private static List<ProcessSnapshot> subjects(MapModel.Card card, JobIndex jobs) {
+        List<ProcessSnapshot> subjects = new ArrayList<>();
+        jobs.groupsAt(card.name()).forEach(job -> subjects.add(job.total()));
+        card.processes().stream()
+                .filter(process -> jobOf(process, jobs).isEmpty())
+                .forEach(subjects::add);
+        return subjects;
+    }
+
+    private static Optional<JobEntry> jobOf(ProcessSnapshot subject, JobIndex jobs) {
+        return jobs.groupOf(subject.key()).filter(job -> job.home().equals(subject.node()));
+    }
+
+    private Chip chip(ProcessSnapshot subject, JobIndex jobs, boolean showsMemory) {
+        Optional<JobEntry> job = jobOf(subject, jobs);
+        if (job.isEmpty()) {
+            return chip(subject, showsMemory);
+        }
+        JobChip chip = jobChips.computeIfAbsent(job.get().job().key(), newJobChip);
+        chip.show(job.get(), model, showsMemory);
+        return chip;
     }
 
     private ChipSlots.Freedom freedom(NodeCard card) {
@@ -84,16 +125,12 @@ public final class CardPool {
     /** Returns the up-to-date chip of a program that is on no card. */
     public ProcessChip looseChip(ProcessSnapshot program) {
         looseChips.add(program.key());
-        return chip(program);
+        return chip(program, false);
     }
 
-    private ProcessChip chip(ProcessSnapshot program) {
-        ProcessKey key = program.key();
-        ProcessChip chip = chips.computeIfAbsent(key, newChip);
-        boolean live = !model.showsPast();
-        chip.show(program, live ? model.move(key) : Optional.empty(), live && model.isMoving(key));
-        chip.showSelected(live && model.isSelected(key));
-        chip.showDragged(dragged.contains(key));
+    private ProcessChip chip(ProcessSnapshot program, boolean showsMemory) {
+        ProcessChip chip = chips.computeIfAbsent(program.key(), newChip);
+        chip.show(program, model, showsMemory);
         return chip;
     }
 
@@ -101,9 +138,10 @@ public final class CardPool {
     public void dropUnused() {
         cards.values().removeIf(card -> card.getScene() == null);
         current.retainAll(cards.keySet());
-        Set<ProcessKey> used = new HashSet<>(looseChips);
-        cards.values().forEach(card -> card.chips().forEach(chip -> used.add(chip.key())));
-        chips.keySet().retainAll(used);
+        Set<Chip> used = new HashSet<>();
+        cards.values().forEach(card -> used.addAll(card.chips()));
+        chips.values().removeIf(chip -> !used.contains(chip) && !looseChips.contains(chip.key()));
+        jobChips.values().retainAll(used);
     }
 
     public void updateAges(long since) {
@@ -116,8 +154,10 @@ public final class CardPool {
         return Optional.ofNullable(cards.get(node));
     }
 
-    /** Returns the chip of a program, if the map has one now. */
-    public Optional<ProcessChip> existing(ProcessKey key) {
-        return Optional.ofNullable(chips.get(key));
+    /** Returns the chip with an ID, if the map has one now. */
+    public Optional<Chip> chipWithId(String id) {
+        return Stream.<Chip>concat(chips.values().stream(), jobChips.values().stream())
+                .filter(chip -> chip.getId().equals(id))
+                .findFirst();
     }
 }

@@ -40,8 +40,22 @@ public final class ChipSlots {
     private static final Comparator<ProcessSnapshot> BY_INTEREST =
             Comparator.comparingDouble(ProcessSnapshot::demand).reversed().thenComparing(ProcessSnapshot::key);
 
+    private static final Comparator<ProcessSnapshot> BY_MEMORY =
+            Comparator.comparingLong(ProcessSnapshot::residentBytes).reversed().thenComparing(ProcessSnapshot::key);
+
     private final List<Optional<ProcessSnapshot>> slots = new ArrayList<>();
     private long changedAtMillis;
+    private int max = MAX;
+    private boolean largestFirst;
+
+    /** Sets the max number of chips. With {@code byMemory}, the largest programs get the free places. */
+    void limit(int maxChips, boolean byMemory) {
+        max = maxChips;
+        largestFirst = byMemory;
+        if (slots.size() > max) {
+            slots.subList(max, slots.size()).clear();
+        }
+    }
 
     /** Returns the places from top to bottom; an empty value is a gap. */
     public List<Optional<ProcessSnapshot>> slots() {
@@ -69,8 +83,9 @@ public final class ChipSlots {
         if (freedom == Freedom.FROZEN) {
             return;
         }
-        for (ProcessSnapshot program :
-                withoutChip.values().stream().sorted(BY_INTEREST).toList()) {
+        for (ProcessSnapshot program : withoutChip.values().stream()
+                .sorted(largestFirst ? BY_MEMORY : BY_INTEREST)
+                .toList()) {
             boolean needed = wanted.test(program.key());
             if ((needed || isSettled(program)) && (place(program, freedom) || (needed && displace(program, wanted)))) {
                 changedAtMillis = nowMillis;
@@ -95,7 +110,7 @@ public final class ChipSlots {
         }
         // A card without chips already has the height of one chip.
         boolean mayGrow = freedom != Freedom.SAME_HEIGHT || slots.isEmpty();
-        return mayGrow && slots.size() < MAX && slots.add(Optional.of(program));
+        return mayGrow && slots.size() < max && slots.add(Optional.of(program));
     }
 
     private boolean displace(ProcessSnapshot program, Predicate<ProcessKey> wanted) {

@@ -15,6 +15,7 @@ import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.LoadBar;
 import org.fulcrum.views.kit.SiteBadge;
 import org.fulcrum.views.map.model.LaneText;
+import org.fulcrum.views.map.model.MapModel;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
@@ -39,7 +40,7 @@ public final class LaneHeader extends VBox {
     private final Label memoryFigure = Controls.label("figure");
     private final HBox loadBox = labelledBar("Load", load, loadFigure);
     private final HBox memoryBox = labelledBar("Memory", memory, memoryFigure);
-    private final Label exchangedProcesses = Controls.label("figure");
+    private final SiteFlow flow;
     private final Label conflict = new Label("", new FontIcon(Feather.ALERT_TRIANGLE));
     private long ageMillis;
 
@@ -50,7 +51,7 @@ public final class LaneHeader extends VBox {
         setId(id(site));
         setAccessibleRole(AccessibleRole.NODE);
         icon.getStyleClass().add("lane-icon");
-        exchangedProcesses.getStyleClass().add("lane-away");
+        flow = new SiteFlow(site);
         conflict.getStyleClass().add("lane-conflict");
         conflict.setWrapText(true);
         Controls.collapseWhenHidden(conflict);
@@ -69,16 +70,16 @@ public final class LaneHeader extends VBox {
         // The Tab key skips this button, because keyboard users open the menu from the header itself.
         menuButton.setFocusTraversable(false);
         Controls.collapseWhenHidden(menuButton, age);
-        HBox title = new HBox(10, icon, name, priority, badge, Controls.space(), age, menuButton);
+        HBox title = new HBox(10, icon, name, priority, badge, flow, Controls.space(), age, menuButton);
         title.setAlignment(Pos.CENTER_LEFT);
         return title;
     }
 
     /** Creates the row of figures, which continues on the next line if the window is narrow. */
     private FlowPane figures() {
-        FlowPane figures = new FlowPane(26, 4, nodes, loadBox, memoryBox, exchangedProcesses);
+        FlowPane figures = new FlowPane(26, 4, nodes, loadBox, memoryBox);
         figures.setRowValignment(VPos.CENTER);
-        Controls.collapseWhenHidden(nodes, loadBox, memoryBox, exchangedProcesses);
+        Controls.collapseWhenHidden(nodes, loadBox, memoryBox, flow);
         return figures;
     }
 
@@ -90,7 +91,7 @@ public final class LaneHeader extends VBox {
     }
 
     /** Shows the latest information about the site. */
-    void show(SiteSnapshot latest) {
+    void show(SiteSnapshot latest, MapModel.Lane lane) {
         icon.setIconCode(latest.local() ? Feather.HOME : Feather.GLOBE);
         priority.setText(LaneText.priority(latest));
         badge.show(latest);
@@ -105,8 +106,8 @@ public final class LaneHeader extends VBox {
         loadBox.setVisible(LaneText.hasReport(latest));
         memoryBox.setVisible(LaneText.hasReport(latest));
         age.setVisible(LaneText.hasReport(latest));
-        exchangedProcesses.setText(LaneText.exchangedProcesses(latest));
-        exchangedProcesses.setVisible(!latest.local());
+        flow.show(latest, lane.arriving(), lane.leaving());
+        flow.setVisible(!latest.local());
         conflict.setText(LaneText.conflict(latest));
         conflict.setVisible(latest.conflict().isPresent());
         ageMillis = latest.ageMillis();

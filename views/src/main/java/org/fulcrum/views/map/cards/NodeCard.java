@@ -60,6 +60,7 @@ public final class NodeCard extends VBox implements NodeControl {
     private static final PseudoClass TARGET = PseudoClass.getPseudoClass("target");
     private static final PseudoClass POSSIBLE = PseudoClass.getPseudoClass("possible");
     private static final PseudoClass IMPOSSIBLE = PseudoClass.getPseudoClass("impossible");
+    private static final PseudoClass REFUSING = PseudoClass.getPseudoClass("refusing");
     private static final Duration TOOLTIP_DELAY = Duration.millis(700);
 
     private final String name;
@@ -84,6 +85,7 @@ public final class NodeCard extends VBox implements NodeControl {
     private final Label emptyText = Controls.label("card-note");
     private final Hyperlink more = new Hyperlink();
     private MapModel.@Nullable Card shown;
+    private @Nullable SnapshotIndex shownCluster;
 
     public NodeCard(String name, HomePalette palette, ZoneId zone, Runnable onDismiss, Runnable onMore) {
         super(GAP);
@@ -111,7 +113,7 @@ public final class NodeCard extends VBox implements NodeControl {
     public static double heightFor(MapModel.Card card, int places) {
         double living = card.isDown()
                 ? 0
-                : FACTS_HEIGHT + Math.max(1, places) * (ProcessChip.HEIGHT + CHIP_GAP) + FOOTER_HEIGHT + 3 * GAP;
+                : FACTS_HEIGHT + Math.max(1, places) * (Chip.HEIGHT + CHIP_GAP) + FOOTER_HEIGHT + 3 * GAP;
         return FRAME_HEIGHT
                 + living
                 + card.loss().map(loss -> GAP + LossList.heightFor(loss)).orElse(0.0);
@@ -155,6 +157,7 @@ public final class NodeCard extends VBox implements NodeControl {
     void show(MapModel.Card card, SnapshotIndex cluster, boolean takesOrders) {
         NodeSnapshot node = card.node();
         shown = card;
+        shownCluster = cluster;
         boolean drained = node.availability().state() == NodeAvailability.State.DRAINED;
         availability.show(
                 card.isDown() ? NodeAvailability.OPEN : node.availability(),
@@ -167,10 +170,12 @@ public final class NodeCard extends VBox implements NodeControl {
         deadBadge.pseudoClassStateChanged(NOT_RESPONDING, card.isNotResponding());
         pseudoClassStateChanged(NOT_RESPONDING, card.isNotResponding());
         losses.setVisible(card.loss().isPresent());
-        card.loss().ifPresent(loss -> losses.show(loss, takesOrders));
+        card.loss()
+                .ifPresent(loss -> losses.show(
+                        loss, takesOrders && cluster.access().refusalForNodes().isEmpty()));
         pseudoClassStateChanged(DEAD, card.loss().isPresent());
         processors.setText(NodeText.processors(node));
-        guests.setText(NodeText.guests(node));
+        guests.setText(NodeText.guests(node, cluster.omittedCount(node)));
         demand.show(node.demandPerCpu());
         demandFigure.setText(NodeText.demand(node));
         memory.show(node.memoryUsedFraction());
@@ -187,8 +192,8 @@ public final class NodeCard extends VBox implements NodeControl {
 
     /** Updates the text of the tooltip. To save work, this is done only while the tooltip is visible. */
     private void updateTooltip() {
-        if (shown != null) {
-            details.setText(NodeText.tooltip(shown.node()));
+        if (shown != null && shownCluster != null) {
+            details.setText(NodeText.tooltip(shown.node(), shownCluster));
         }
     }
 
@@ -208,7 +213,7 @@ public final class NodeCard extends VBox implements NodeControl {
     }
 
     /** Shows a chip or a gap for each place, and counts the programs that have no chip. */
-    void showChips(Function<ProcessSnapshot, ProcessChip> chipOf, int programs) {
+    void showChips(Function<ProcessSnapshot, Chip> chipOf, int programs) {
         List<Node> rows = new ArrayList<>();
         int withChip = 0;
         for (Optional<ProcessSnapshot> slot : slots.slots()) {
@@ -226,18 +231,23 @@ public final class NodeCard extends VBox implements NodeControl {
     private Region gap(int place) {
         while (gaps.size() <= place) {
             Region gap = new Region();
-            gap.setMinHeight(ProcessChip.HEIGHT);
+            gap.setMinHeight(Chip.HEIGHT);
             gaps.add(gap);
         }
         return gaps.get(place);
     }
 
     /** Returns the chips from top to bottom. */
-    public List<ProcessChip> chips() {
+    public List<Chip> chips() {
         return chips.getChildren().stream()
-                .filter(ProcessChip.class::isInstance)
-                .map(ProcessChip.class::cast)
+                .filter(Chip.class::isInstance)
+                .map(Chip.class::cast)
                 .toList();
+    }
+
+    /** Dims the card while the user drags something that the node would refuse. */
+    void showRefusing(boolean refuses) {
+        pseudoClassStateChanged(REFUSING, refuses);
     }
 
     /** Highlights the card while programs are dragged over it. An empty value removes the highlight. */

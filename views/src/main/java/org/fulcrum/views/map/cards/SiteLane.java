@@ -45,7 +45,7 @@ public final class SiteLane extends VBox {
         parts.add(lane.cards().isEmpty() ? emptyText : grid);
         ListSync.sync(getChildren(), parts);
         lane.site().ifPresent(site -> {
-            header.ifPresent(head -> head.show(site));
+            header.ifPresent(head -> head.show(site, lane));
             pseudoClassStateChanged(DETACHED, !site.attached());
         });
     }

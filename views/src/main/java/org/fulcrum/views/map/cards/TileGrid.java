@@ -26,6 +26,7 @@ public final class TileGrid extends NodeGrid implements NodeControl {
     private static final double SMALL_HEIGHT = 34;
     private static final double LARGE_WIDTH = 124;
     private static final double LARGE_HEIGHT = 64;
+    private static final double REFUSING_OPACITY = 0.3;
     private static final int MAX_NAME_CHARACTERS = 16;
 
     /** The actions of the map for tiles that the user chooses. */
@@ -125,7 +126,9 @@ public final class TileGrid extends NodeGrid implements NodeControl {
         String target = model.drag().flatMap(MapModel.Drag::over).orElse("");
         cellsBetween(drawnTop, drawnBottom).forEach(index -> {
             MapModel.Card card = cards().get(index);
+            graphics.setGlobalAlpha(model.refusesDrag(card.node()) ? REFUSING_OPACITY : 1);
             painter.draw(graphics, cell(index), card, large, sinceSnapshotMillis);
+            graphics.setGlobalAlpha(1);
             if (card.name().equals(target)) {
                 painter.mark(graphics, cell(index), model.drag().flatMap(MapModel.Drag::preflight));
             } else if (card.name().equals(choice.selected())) {

@@ -1,14 +1,15 @@
 package org.fulcrum.views.map.cards;
 
 import java.util.List;
+import java.util.stream.Stream;
 import javafx.css.PseudoClass;
 import javafx.scene.Node;
 import javafx.scene.control.Label;
 import javafx.scene.layout.VBox;
-import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.map.model.Preflight;
 import org.fulcrum.views.map.model.PreflightText;
 import org.kordamp.ikonli.feather.Feather;
@@ -23,6 +24,7 @@ public final class VerdictPanel extends VBox {
     private final FontIcon icon = new FontIcon(Feather.LOADER);
     private final Label headline = new Label("", icon);
     private final Label estimate = line("caption", "");
+    private final Label effect = line("verdict-effect", "");
     private final VBox reasons = new VBox(4);
 
     /** Creates an empty panel. */
@@ -37,11 +39,20 @@ public final class VerdictPanel extends VBox {
 
     /** Shows the state of the preflight check for a move to the given node. */
     public void show(Preflight preflight, String node) {
+        show(preflight, node, "");
+    }
+
+    /** Also shows what the move would do. */
+    public void show(Preflight preflight, String node, String effectText) {
+        effect.setText(effectText);
         headline.setText(PreflightText.headline(preflight, node));
         icon.setIconCode(icon(preflight));
         estimate.setText(PreflightText.estimate(preflight));
         reasons.getChildren().setAll(reasons(preflight));
         getChildren().setAll(headline);
+        if (!effectText.isEmpty()) {
+            getChildren().add(effect);
+        }
         if (!estimate.getText().isEmpty()) {
             getChildren().add(estimate);
         }
@@ -57,14 +68,25 @@ public final class VerdictPanel extends VBox {
             return List.of();
         }
         return Controls.lines(
-                answered.verdict().reasons(),
+                condensed(answered.verdict().reasons()),
                 MAX_REASONS,
                 VerdictPanel::reason,
                 more -> line("caption", "and " + Formats.quantity(more, "more finding")));
     }
 
+    private static List<Reason> condensed(List<Reason> all) {
+        return Stream.of(Reason.Severity.BLOCKER, Reason.Severity.WARNING, Reason.Severity.NOTE)
+                .flatMap(severity -> NodeWords.condensed(all.stream()
+                                .filter(reason -> reason.severity() == severity)
+                                .map(Reason::text)
+                                .toList())
+                        .stream()
+                        .map(text -> new Reason(severity, "", text)))
+                .toList();
+    }
+
     private static Label reason(Reason reason) {
-        Label label = line("reason", PlainText.of(reason.text()));
+        Label label = line("reason", reason.text());
         label.setGraphic(new FontIcon(
                 switch (reason.severity()) {
                     case BLOCKER -> Feather.SLASH;

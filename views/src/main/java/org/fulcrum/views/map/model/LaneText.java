@@ -12,7 +12,9 @@ public final class LaneText {
     public static String priority(SiteSnapshot site) {
         return site.local()
                 ? "local site"
-                : site.priority().map(rank -> "priority " + rank).orElse("no priority");
+                : site.priority()
+                        .map(rank -> "its guests have priority " + rank + " here")
+                        .orElse("no partner");
     }
 
     /** Returns the number of the site's nodes and processors, as far as they are known. */

@@ -3,6 +3,7 @@ package org.fulcrum.views.map.model;
 import java.util.List;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.NodeCommands;
 
 /**
@@ -12,6 +13,11 @@ import org.fulcrum.views.kit.data.NodeCommands;
  * @param sites commands in the menu of a site
  * @param showNode opens the screen of a node
  * @param chooseNode opens the list of nodes, from which the user chooses the target of programs
+ * @param jobs commands for whole jobs
  */
 public record MapCommands(
-        NodeCommands nodes, SiteCommands sites, Consumer<String> showNode, Consumer<List<ProcessKey>> chooseNode) {}
+        NodeCommands nodes,
+        SiteCommands sites,
+        Consumer<String> showNode,
+        Consumer<List<ProcessKey>> chooseNode,
+        JobCommands jobs) {}

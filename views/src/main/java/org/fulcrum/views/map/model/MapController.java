@@ -13,6 +13,8 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.views.kit.data.Answer;
+import org.fulcrum.views.kit.data.JobEntry;
+import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 
@@ -24,6 +26,7 @@ public final class MapController {
     private final Executor fxThread;
     private final PreflightCache preflight;
     private final MoveSender moves;
+    private Runnable dropListener = () -> {};
 
     /**
      * Creates a controller for one map.
@@ -51,7 +54,7 @@ public final class MapController {
         Optional<MapModel.Drag> before = model.drag();
         model.apply(cluster);
         if (before.isPresent() && model.drag().isEmpty()) {
-            showWarning(ProcessText.shortName(before.get().programs()) + " ended during the drag; nothing was moved.");
+            showWarning(before.get().name() + " ended during the drag; nothing was moved.");
         }
     }
 
@@ -59,39 +62,57 @@ public final class MapController {
     public boolean startDrag(List<ProcessKey> keys) {
         List<ProcessSnapshot> programs = moves.movable(keys);
         if (!programs.isEmpty()) {
-            model.drag(new MapModel.Drag(programs, Optional.empty(), Optional.empty()));
+            model.drag(MapModel.Drag.of(programs));
         }
         return !programs.isEmpty();
+    }
+
+    /** Starts to drag a job to a new home. Returns false if the user cannot order this now. */
+    public boolean startJobDrag(String id) {
+        Optional<JobEntry> job = moves.movableJob(id);
+        job.map(MapModel.Drag::of).ifPresent(model::drag);
+        return job.isPresent();
     }
 
     /** Asks whether the dragged programs can move to the node that the mouse pointer has entered. */
     public void hover(String node) {
         model.drag().ifPresent(started -> {
-            model.drag(new MapModel.Drag(started.programs(), Optional.of(node), Optional.of(new Preflight.Checking())));
+            Optional<String> over = Optional.of(node);
+            model.drag(started.at(over, Optional.of(new Preflight.Checking())));
             Set<ProcessKey> asked = Set.copyOf(started.keys());
-            requestPreflight(
-                    started.programs(),
-                    node,
-                    answer -> model.drag()
-                            .filter(drag -> drag.over().equals(Optional.of(node)) && asked.containsAll(drag.keys()))
-                            .ifPresent(drag ->
-                                    model.drag(new MapModel.Drag(drag.programs(), drag.over(), Optional.of(answer)))));
+            Consumer<Preflight> listener = answer -> model.drag()
+                    .filter(drag -> drag.over().equals(over)
+                            && asked.containsAll(drag.keys())
+                            && drag.job().isPresent() == started.job().isPresent())
+                    .ifPresent(drag -> model.drag(drag.at(over, Optional.of(answer))));
+            started.job()
+                    .ifPresentOrElse(
+                            job -> requestPreflight(job, node, listener),
+                            () -> requestPreflight(started.programs(), node, listener));
         });
     }
 
     /** Clears the preflight result. Called when the mouse pointer leaves a node. */
     public void endHover() {
-        model.drag()
-                .ifPresent(drag -> model.drag(new MapModel.Drag(drag.programs(), Optional.empty(), Optional.empty())));
+        model.drag().ifPresent(drag -> model.drag(drag.at(Optional.empty(), Optional.empty())));
     }
 
     /** Ends the drag. Orders the moves to the node under the pointer, unless preflight has found them impossible. */
     public void drop() {
         Optional<MapModel.Drag> dropped = model.drag();
         cancelDrag();
-        dropped.ifPresent(drag -> drag.over()
-                .ifPresent(node ->
-                        orderMove(drag.programs(), node, drag.preflight().orElseGet(Preflight.Checking::new))));
+        dropped.ifPresent(drag -> drag.over().ifPresent(node -> {
+            Preflight result = drag.preflight().orElseGet(Preflight.Checking::new);
+            drag.job()
+                    .ifPresentOrElse(
+                            job -> orderMove(job, node, result), () -> orderMove(drag.programs(), node, result));
+            dropListener.run();
+        }));
+    }
+
+    /** Sets the listener that is called when the user has dropped something on a node. */
+    public void onDrop(Runnable listener) {
+        dropListener = listener;
     }
 
     /** Ends a drag without moving anything. */
@@ -103,22 +124,46 @@ public final class MapController {
 
     /** Asks whether programs can move to a node. Calls the listener immediately, and again with the answer. */
     public void requestPreflight(List<ProcessSnapshot> programs, String node, Consumer<Preflight> listener) {
-        if (model.isDown(node)) {
-            listener.accept(new Preflight.Answered(
-                    Verdict.of(List.of(Reason.blocker("dead", node + " is " + model.downWord(node))), 0, 0)));
-        } else {
+        if (!refusesAsDown(node, listener)) {
             GroupPreflight.request(preflight, programs, node, listener);
         }
     }
 
+    /** Asks whether a job can get a node as its new home. Calls the listener immediately, and again with the answer. */
+    public void requestPreflight(JobEntry job, String node, Consumer<Preflight> listener) {
+        if (!refusesAsDown(node, listener)) {
+            preflight.request(job, node, listener);
+        }
+    }
+
+    private boolean refusesAsDown(String node, Consumer<Preflight> listener) {
+        if (model.isDown(node)) {
+            listener.accept(new Preflight.Answered(
+                    Verdict.of(List.of(Reason.blocker("dead", node + " is " + model.downWord(node))), 0, 0)));
+        }
+        return model.isDown(node);
+    }
+
     /** Orders moves to a node, unless preflight has found that they are impossible. */
     public void orderMove(List<ProcessSnapshot> programs, String node, Preflight result) {
-        if (result instanceof Preflight.Answered(Verdict verdict) && !verdict.possible()) {
-            showWarning(ProcessText.shortName(programs) + " cannot move to " + node + ": " + verdict.blockers()
-                    + ". Nothing was moved.");
-        } else {
+        if (!reportsRefusal(ProcessText.shortName(programs), node, result)) {
             moves.move(programs.stream().map(ProcessSnapshot::key).toList(), new Destination.Node(node));
         }
+    }
+
+    /** Gives a job a new home, unless preflight has found that this is impossible. */
+    public void orderMove(JobEntry job, String node, Preflight result) {
+        if (!reportsRefusal(job.shortName(), node, result)) {
+            moves.moveJob(job.id(), new Destination.Node(node));
+        }
+    }
+
+    private boolean reportsRefusal(String name, String node, Preflight result) {
+        if (result instanceof Preflight.Answered(Verdict verdict) && !verdict.possible()) {
+            showWarning(name + " cannot move to " + node + ": " + NodeWords.cause(verdict.blockers())
+                    + ". Nothing was moved.");
+        }
+        return result.refuses();
     }
 
     /** Removes the outage of a node, and the list of its lost programs, from all consoles. */

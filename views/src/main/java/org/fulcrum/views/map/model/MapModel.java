@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.CpuSnapshot;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -20,6 +21,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NameOrder;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +64,10 @@ public final class MapModel {
      *
      * @param site latest information about the site; empty if there is only one site
      * @param cards cards of the site's nodes
+     * @param arriving number of programs that are moving to the site from another
+     * @param leaving number of programs that are moving from the site to another
      */
-    public record Lane(Optional<SiteSnapshot> site, List<Card> cards) {
+    public record Lane(Optional<SiteSnapshot> site, List<Card> cards, long arriving, long leaving) {
         /** Returns the name of the site; empty if there is only one site. */
         public String name() {
             return site.map(SiteSnapshot::name).orElse("");
@@ -76,12 +80,37 @@ public final class MapModel {
      * @param programs latest information about the programs; not empty
      * @param over name of the node under the mouse pointer
      * @param preflight state of the preflight check for a move to that node
+     * @param job the job that gets a new home; {@code programs} then has its total
      */
-    public record Drag(List<ProcessSnapshot> programs, Optional<String> over, Optional<Preflight> preflight) {
+    public record Drag(
+            List<ProcessSnapshot> programs,
+            Optional<String> over,
+            Optional<Preflight> preflight,
+            Optional<JobEntry> job) {
+        static Drag of(List<ProcessSnapshot> programs) {
+            return new Drag(programs, Optional.empty(), Optional.empty(), Optional.empty());
+        }
+
+        static Drag of(JobEntry job) {
+            return new Drag(List.of(job.total()), Optional.empty(), Optional.empty(), Optional.of(job));
+        }
+
+        Drag at(Optional<String> node, Optional<Preflight> result) {
+            return new Drag(programs, node, result, job);
+        }
+
+        /** Returns a short name for use in a sentence. */
+        public String name() {
+            return job.map(JobEntry::shortName).orElseGet(() -> ProcessText.shortName(programs));
+        }
+
         public List<ProcessKey> keys() {
             return programs.stream().map(ProcessSnapshot::key).toList();
         }
     }
+
+    private static final int MAX_CHIPS = 8;
+    private static final int MAX_CHIPS_IN_LANES = 4;
 
     private final NodeOrder order = new NodeOrder();
     private final Set<ProcessKey> ordered = new HashSet<>();
@@ -96,6 +125,7 @@ public final class MapModel {
     private @Nullable Zoom chosenZoom;
     private boolean byTrouble = true;
     private boolean pointerOnMap;
+    private String openJobId = "";
     private Runnable listener = () -> {};
 
     /** Sets the listener that is called after every change. */
@@ -112,15 +142,19 @@ public final class MapModel {
             if (move.result().isEmpty()) {
                 activeMoves.putIfAbsent(move.process(), move);
             }
-            if (move.reason().isEmpty()) {
+            if (move.reason().isEmpty() || move.job().isPresent()) {
                 movedByPeople.add(move.process());
             }
         }
         selected.removeIf(key -> process(key).isEmpty());
         Drag before = drag;
         if (before != null) {
-            List<ProcessSnapshot> left = processes(before.keys());
-            drag = left.isEmpty() ? null : new Drag(left, before.over(), before.preflight());
+            Optional<Drag> left = before.job().isPresent()
+                    ? job(before.job().get().id()).map(Drag::of)
+                    : Optional.of(processes(before.keys()))
+                            .filter(programs -> !programs.isEmpty())
+                            .map(Drag::of);
+            drag = left.map(now -> now.at(before.over(), before.preflight())).orElse(null);
         }
         regroup();
     }
@@ -144,7 +178,7 @@ public final class MapModel {
                     byTrouble && zoomFor(byName.size()) != Zoom.CARDS,
                     pointerOnMap || drag != null,
                     cluster.snapshot().takenAt().toEpochMilli());
-            lanes = lanesOf(cluster.snapshot().sites(), arranged);
+            lanes = lanesOf(cluster.sites(), arranged);
             cards = lanes.stream().flatMap(lane -> lane.cards().stream()).toList();
         });
         listener.run();
@@ -195,15 +229,25 @@ public final class MapModel {
                 Freshness.SILENT_MILLIS);
     }
 
-    private static List<Lane> lanesOf(List<SiteSnapshot> sites, List<Card> all) {
+    private List<Lane> lanesOf(List<SiteSnapshot> sites, List<Card> all) {
         if (sites.size() < 2) {
-            return List.of(new Lane(Optional.empty(), all));
+            return List.of(new Lane(Optional.empty(), all, 0, 0));
         }
         Map<String, List<Card>> bySite =
                 all.stream().collect(Collectors.groupingBy(card -> card.node().site()));
         return sites.stream()
-                .map(site -> new Lane(Optional.of(site), bySite.getOrDefault(site.name(), List.of())))
+                .map(site -> lane(site, bySite.getOrDefault(site.name(), List.of())))
                 .toList();
+    }
+
+    private Lane lane(SiteSnapshot site, List<Card> own) {
+        Set<String> nodes = own.stream().map(Card::name).collect(Collectors.toSet());
+        List<Activity> crossing = activeMoves.values().stream()
+                .filter(move -> !showsPast() && nodes.contains(move.from()) != nodes.contains(move.to()))
+                .toList();
+        long arriving =
+                crossing.stream().filter(move -> nodes.contains(move.to())).count();
+        return new Lane(Optional.of(site), own, arriving, crossing.size() - arriving);
     }
 
     /** Returns the snapshot that the map shows; empty before the first snapshot. */
@@ -229,6 +273,16 @@ public final class MapModel {
 
     private Zoom zoomFor(int nodes) {
         return chosenZoom == null ? Zoom.forNodes(nodes) : chosenZoom;
+    }
+
+    /** Returns the max number of chips on a card. */
+    public int maxChips() {
+        return lanes.size() > 1 ? MAX_CHIPS_IN_LANES : MAX_CHIPS;
+    }
+
+    /** Returns whether each card has room for all its chips, so that it never pushes other cards or lanes away. */
+    public boolean hasFixedCards() {
+        return lanes.size() > 1 || cards.size() > Zoom.MAX_CARDS;
     }
 
     /** Returns whether tiles are sorted by trouble. Cards are always sorted by name. */
@@ -311,6 +365,45 @@ public final class MapModel {
         return keys.stream().flatMap(key -> process(key).stream()).toList();
     }
 
+    /** Returns a job as it is now; empty if it has ended. */
+    public Optional<JobEntry> job(String id) {
+        return Optional.ofNullable(live)
+                .flatMap(cluster -> cluster.jobs().job(id))
+                .filter(job -> !job.hasEnded());
+    }
+
+    /** Returns the job of a process. */
+    public Optional<JobEntry> jobOf(ProcessKey key) {
+        return Optional.ofNullable(live).flatMap(cluster -> cluster.jobs().of(key));
+    }
+
+    /** Returns the job whose processes are listed beside the map. */
+    public Optional<JobEntry> openJob() {
+        return showsPast() ? Optional.empty() : job(openJobId);
+    }
+
+    /** Opens a job, or closes it if it is open. */
+    public void toggleJob(String id) {
+        openJobId = id.equals(openJobId) ? "" : id;
+        listener.run();
+    }
+
+    /** Returns whether a process belongs to the open job. */
+    public boolean isInOpenJob(ProcessKey key) {
+        return !openJobId.isEmpty()
+                && jobOf(key).filter(job -> job.id().equals(openJobId)).isPresent();
+    }
+
+    /** Returns the name and the role of the console's user. */
+    public Access access() {
+        return live == null ? Access.UNKNOWN : live.access();
+    }
+
+    /** Returns whether a node would certainly refuse what the user is dragging. */
+    public boolean refusesDrag(NodeSnapshot node) {
+        return drag != null && live != null && Admittance.refuses(live, drag, node);
+    }
+
     /** Returns the current move of a program; empty if the program is not moving. */
     public Optional<Activity> move(ProcessKey key) {
         return Optional.ofNullable(activeMoves.get(key));
@@ -321,9 +414,13 @@ public final class MapModel {
         return ordered.contains(key) || activeMoves.containsKey(key);
     }
 
+    boolean isOrdered(ProcessKey key) {
+        return ordered.contains(key);
+    }
+
     /** Returns whether a person has selected a program or has moved it recently. Such a program gets a chip first. */
     public boolean isOfInterest(ProcessKey key) {
-        return selected.contains(key) || ordered.contains(key) || movedByPeople.contains(key);
+        return isInOpenJob(key) || selected.contains(key) || ordered.contains(key) || movedByPeople.contains(key);
     }
 
     /** Records that programs have been ordered to move, or that their orders have been answered. */

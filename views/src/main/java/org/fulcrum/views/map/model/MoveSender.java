@@ -3,11 +3,15 @@ package org.fulcrum.views.map.model;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
@@ -16,6 +20,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.Notice;
 
 /** Sends the move orders of a window, shows one notice per order, and undoes orders. */
@@ -29,6 +34,9 @@ public final class MoveSender {
     private final Executor fxThread;
     private final MoveHistory history = new MoveHistory();
 
+    /** The actions that cancel the orders in progress, the latest order last. */
+    private final SequencedMap<Object, Runnable> inProgress = new LinkedHashMap<>();
+
     MoveSender(Operator operator, MapModel model, Notice.Board notices, Executor fxThread) {
         this.operator = operator;
         this.model = model;
@@ -41,16 +49,88 @@ public final class MoveSender {
         send(programs, key -> to, true);
     }
 
-    /** Undoes the latest order: moves its programs back to their previous nodes. */
+    /** Cancels the latest order in progress. If there is none, moves the programs of the latest order back. */
     public void undo() {
-        history.latest()
+        Optional.ofNullable(inProgress.lastEntry())
+                .map(Map.Entry::getValue)
+                .or(history::latest)
                 .ifPresentOrElse(
-                        this::undo, () -> notices.show(Notice.of(Notice.Tone.NEUTRAL, "There is no move to undo.")));
+                        Runnable::run, () -> notices.show(Notice.of(Notice.Tone.NEUTRAL, "There is no move to undo.")));
     }
 
-    private void undo(MoveHistory.CompletedOrder order) {
-        history.remove(order);
-        Map<ProcessKey, String> origins = order.origins();
+    /** Cancels the move of a process, or of the job that begins with this process. */
+    public void cancel(ProcessKey key) {
+        boolean isOwn = model.isOrdered(key); // the answer to the order then brings the notice
+        Answer.deliver(
+                operator.cancel(key),
+                fxThread,
+                to -> {
+                    if (!isOwn) {
+                        notices.show(
+                                Notice.of(Notice.Tone.NEUTRAL, "Cancelled the move of " + key + " to " + to + "."));
+                    }
+                },
+                why -> notices.show(
+                        Notice.of(Notice.Tone.WARNING, "The move of " + key + " was not cancelled: " + why)));
+    }
+
+    /** Gives a job a new home. */
+    public void moveJob(String id, Destination to) {
+        moveJob(id, to, true);
+    }
+
+    private void moveJob(String id, Destination to, boolean canUndo) {
+        movableJob(id).ifPresent(job -> {
+            if (to.word().equals(job.home())) {
+                notices.show(Notice.of(
+                        Notice.Tone.NEUTRAL, job.home() + " is already the home of " + job.shortName() + "."));
+                return;
+            }
+            ProcessKey first = job.total().key();
+            Consumer<Notice> answered = notice -> {
+                inProgress.remove(id);
+                model.ordered(List.of(first), false);
+                notices.show(notice);
+            };
+            inProgress.put(id, () -> cancel(first));
+            model.ordered(List.of(first), true);
+            Answer.deliver(
+                    operator.jobs().move(job.job().key(), to),
+                    fxThread,
+                    result -> {
+                        Notice notice = notice(job.shortName(), result);
+                        answered.accept(
+                                canUndo && result.succeeded()
+                                        ? notice.withAction(
+                                                "Move back",
+                                                history.add(() -> moveJob(id, new Destination.Node(job.home()), false)))
+                                        : notice);
+                    },
+                    why -> answered.accept(failure(job.shortName(), to, why)));
+        });
+    }
+
+    /** Returns a job that can be ordered to move. Otherwise shows a notice with the reason. */
+    public Optional<JobEntry> movableJob(String id) {
+        Optional<JobEntry> job = model.job(id);
+        Optional<String> obstacle = job.isEmpty()
+                ? Optional.of("The job has ended; nothing was moved.")
+                : model.isMoving(job.get().total().key())
+                        ? Optional.of(job.get().shortName() + " is already moving.")
+                        : refusal(job.get().shortName(), job.get().job().user());
+        obstacle.ifPresent(text -> notices.show(Notice.of(Notice.Tone.NEUTRAL, text)));
+        return job.filter(_ -> obstacle.isEmpty());
+    }
+
+    private Optional<String> refusal(String name, String owner) {
+        return model.access().refusalForProgramsOf(owner).map(cause -> "Moving " + name + " " + cause + ".");
+    }
+
+    private static Notice failure(String name, Destination to, String why) {
+        return Notice.of(Notice.Tone.WARNING, "The order to move " + name + " to " + to.word() + " failed: " + why);
+    }
+
+    private void moveBack(Map<ProcessKey, String> origins) {
         send(List.copyOf(origins.keySet()), key -> new Destination.Node(origins.getOrDefault(key, key.home())), false);
     }
 
@@ -82,6 +162,10 @@ public final class MoveSender {
             String end = model.isLost(key) ? " is lost" : " has ended";
             return Optional.of(Notice.of(Notice.Tone.WARNING, key + end + "; nothing was moved."));
         }
+        Optional<String> refusal = refusal(ProcessText.shortName(program), program.user());
+        if (refusal.isPresent()) {
+            return refusal.map(text -> Notice.of(Notice.Tone.NEUTRAL, text));
+        }
         String why = model.isMoving(key)
                 ? "is already moving"
                 : switch (to) {
@@ -103,6 +187,7 @@ public final class MoveSender {
         private final boolean canUndo;
         private final Map<ProcessKey, String> origins = new LinkedHashMap<>();
         private final List<Notice> results = new ArrayList<>();
+        private final Set<ProcessKey> unanswered = new HashSet<>();
         private int sent;
 
         Order(List<ProcessSnapshot> programs, Function<ProcessKey, Destination> target, boolean canUndo) {
@@ -113,9 +198,17 @@ public final class MoveSender {
 
         void start() {
             model.ordered(programs.stream().map(ProcessSnapshot::key).toList(), true);
+            inProgress.put(this, this::cancelRest);
             for (int i = 0; i < MAX_CONCURRENT; i++) {
                 sendNext();
             }
+        }
+
+        private void cancelRest() {
+            List<ProcessSnapshot> unsent = programs.subList(sent, programs.size());
+            sent = programs.size();
+            unsent.forEach(program -> answered(program, Notice.of(Notice.Tone.NEUTRAL, "The order was cancelled.")));
+            List.copyOf(unanswered).forEach(MoveSender.this::cancel);
         }
 
         private void sendNext() {
@@ -123,6 +216,7 @@ public final class MoveSender {
                 return;
             }
             ProcessSnapshot program = programs.get(sent++);
+            unanswered.add(program.key());
             Destination to = target.apply(program.key());
             String name = ProcessText.shortName(program);
             Answer.deliver(
@@ -134,25 +228,21 @@ public final class MoveSender {
                         }
                         answered(program, notice(name, result));
                     },
-                    why -> answered(
-                            program,
-                            Notice.of(
-                                    Notice.Tone.WARNING,
-                                    "The order to move " + name + " to " + to.word() + " failed: " + why)));
+                    why -> answered(program, failure(name, to, why)));
         }
 
         private void answered(ProcessSnapshot program, Notice result) {
             model.ordered(List.of(program.key()), false);
+            unanswered.remove(program.key());
             results.add(result);
             if (results.size() < programs.size()) {
                 sendNext();
                 return;
             }
+            inProgress.remove(this);
             Notice summary = programs.size() == 1 ? result : summary();
             if (canUndo && !origins.isEmpty()) {
-                MoveHistory.CompletedOrder completed = new MoveHistory.CompletedOrder(origins);
-                history.add(completed);
-                summary = summary.withAction("Move back", () -> undo(completed));
+                summary = summary.withAction("Move back", history.add(() -> moveBack(origins)));
             }
             notices.show(summary);
         }
@@ -178,8 +268,11 @@ public final class MoveSender {
                                 .formatted(
                                         name, moved.cost().from(), moved.cost().to(), Formats.cost(moved.cost())));
             case MoveResult.Refused refused ->
-                Notice.of(Notice.Tone.WARNING, name + " was not moved; " + refused.describe());
-            case MoveResult.RolledBack back -> Notice.of(Notice.Tone.WARNING, name + " " + back.describe());
+                Notice.of(Notice.Tone.WARNING, name + " was not moved; " + Formats.result(refused));
+            case MoveResult.RolledBack back
+            when back.isCancelled() ->
+                Notice.of(Notice.Tone.NEUTRAL, "The move of " + name + " was cancelled. It continues where it was.");
+            case MoveResult.RolledBack back -> Notice.of(Notice.Tone.WARNING, name + " " + Formats.result(back));
             case MoveResult.Ended ended -> Notice.of(Notice.Tone.WARNING, name + ": " + ended.describe());
             case MoveResult.Lost lost -> Notice.of(Notice.Tone.DANGER, name + " " + lost.describe());
         };

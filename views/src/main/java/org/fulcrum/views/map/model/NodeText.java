@@ -6,6 +6,8 @@ import java.util.Locale;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.LocalSite;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /** Texts about a node, for its card, its tooltip and screen readers. */
 public final class NodeText {
@@ -20,10 +22,10 @@ public final class NodeText {
      * Returns the number of guests, and the number of processes that did not fit into the node's report. If the report
      * contains no guests, returns only the second number, because some of those processes may be guests.
      */
-    public static String guests(NodeSnapshot node) {
+    public static String guests(NodeSnapshot node, int omitted) {
         String guests = Formats.quantity(node.guests(), "guest");
-        String leftOut = Formats.quantity(node.omittedProcesses(), "program") + " not shown";
-        if (node.omittedProcesses() == 0) {
+        String leftOut = Formats.quantity(omitted, "program") + " not shown";
+        if (omitted == 0) {
             return guests;
         }
         return node.guests() == 0 ? leftOut : guests + ", " + leftOut;
@@ -40,13 +42,17 @@ public final class NodeText {
     }
 
     /** Returns detailed information about the node, one fact per line. */
-    public static String tooltip(NodeSnapshot node) {
+    public static String tooltip(NodeSnapshot node, SnapshotIndex cluster) {
         List<String> lines = new ArrayList<>();
         lines.add("address: " + node.address());
-        lines.add("takes programs: "
-                + (node.availability().isOpen()
-                        ? "yes"
-                        : "no, " + PlainText.of(node.availability().describe())));
+        lines.add("takes programs of the local site: "
+                + Admittance.refusal(cluster, node)
+                        .map(cause -> "no, " + cause)
+                        .orElse(
+                                LocalSite.contains(cluster, node)
+                                                || cluster.partners(node.name()).isPresent()
+                                        ? "yes, if they fit"
+                                        : "unknown"));
         lines.add("processors: " + processors(node) + " (1.00 is the reference core)");
         lines.add(String.format(
                 Locale.ROOT, "wanted now: %.2f CPUs; load of the last minute: %.2f", node.demand(), node.load()));
@@ -77,6 +83,6 @@ public final class NodeText {
                         memory(node),
                         Formats.percent(node.memoryPressurePercent()),
                         Formats.speed(node.speed()),
-                        guests(node));
+                        guests(node, 0));
     }
 }

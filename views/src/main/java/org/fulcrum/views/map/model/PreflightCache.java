@@ -9,12 +9,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Operator;
-import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.views.kit.data.Answer;
+import org.fulcrum.views.kit.data.JobEntry;
 
 /**
  * Requests preflight checks, and stores each result for {@value #MAX_AGE_MILLIS} ms. So a node is asked only once while
@@ -30,7 +32,8 @@ final class PreflightCache {
 
     private static final int MAX_ENTRIES = 512;
 
-    private record Question(ProcessKey process, long epoch, String node) {}
+    /** {@code subject} is the key of a process or a job. */
+    private record Question(Object subject, long epoch, String node) {}
 
     private static final class Entry {
         private final List<Consumer<Preflight>> listeners = new ArrayList<>();
@@ -58,10 +61,26 @@ final class PreflightCache {
             listener.accept(new Preflight.SameNode());
             return;
         }
-        Question question = new Question(process.key(), process.epoch(), node);
+        request(
+                new Question(process.key(), process.epoch(), node),
+                () -> operator.explain(process.key(), new Destination.Node(node)),
+                listener);
+    }
+
+    /** Does the same for a new home of a job. */
+    void request(JobEntry job, String node, Consumer<Preflight> listener) {
+        if (job.home().equals(node)) {
+            listener.accept(new Preflight.SameNode());
+            return;
+        }
+        JobKey key = job.job().key();
+        request(new Question(key, 0, node), () -> operator.jobs().explain(key, new Destination.Node(node)), listener);
+    }
+
+    private void request(Question question, Supplier<CompletableFuture<Verdict>> ask, Consumer<Preflight> listener) {
         Entry entry = entries.get(question);
         if (entry == null || outdated(entry)) {
-            entry = startCheck(question);
+            entry = startCheck(question, ask.get());
         }
         listener.accept(entry.answer);
         if (entry.answer instanceof Preflight.Checking) {
@@ -74,16 +93,13 @@ final class PreflightCache {
                 && clockMillis.getAsLong() - entry.answeredAt >= MAX_AGE_MILLIS;
     }
 
-    private Entry startCheck(Question question) {
+    private Entry startCheck(Question question, CompletableFuture<Verdict> answer) {
         if (entries.size() >= MAX_ENTRIES) {
             entries.values().removeIf(entry -> !(entry.answer instanceof Preflight.Checking));
         }
         Entry entry = new Entry();
         entries.put(question, entry);
-        CompletableFuture<Verdict> verdictRequest = operator.explain(
-                        question.process(), new Destination.Node(question.node()))
-                .copy()
-                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        CompletableFuture<Verdict> verdictRequest = answer.copy().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         Answer.deliver(
                 verdictRequest,
                 fxThread,

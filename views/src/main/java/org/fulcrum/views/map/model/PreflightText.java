@@ -1,19 +1,23 @@
 package org.fulcrum.views.map.model;
 
+import java.util.List;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.NodeWords;
 
 /** Texts about a preflight check. */
 public final class PreflightText {
+    private static final double NOTABLE_TOTAL_MILLIS = 1_000;
+
     private PreflightText() {}
 
     /** Returns one line that says whether a process can move to the node. */
     public static String headline(Preflight preflight, String node) {
         return switch (preflight) {
-            case Preflight.SameNode here -> "The program already runs on " + node;
+            case Preflight.SameNode here -> "It already runs on " + node;
             case Preflight.Checking checking -> "Checking " + node + "…";
             case Preflight.Unanswered unanswered -> "No answer from " + node;
             case Preflight.Answered answered ->
@@ -32,8 +36,38 @@ public final class PreflightText {
     }
 
     private static String cost(Verdict verdict) {
-        return "about %s to send, frozen for about %s"
-                .formatted(Formats.bytes(verdict.estimatedBytes()), Formats.millis(verdict.estimatedPauseMillis()));
+        String total = verdict.estimatedTotalMillis() < NOTABLE_TOTAL_MILLIS
+                ? ""
+                : ", " + Formats.millis(verdict.estimatedTotalMillis()) + " in all";
+        return "about %s to send, frozen for about %s%s"
+                .formatted(
+                        Formats.bytes(verdict.estimatedBytes()), Formats.millis(verdict.estimatedPauseMillis()), total);
+    }
+
+    /** Returns what a drop on a node would do, and whether the old node is still needed afterwards. */
+    public static String effect(MapModel.Drag drag, String node) {
+        if (!(drag.preflight().orElse(null) instanceof Preflight.Answered(Verdict verdict)) || !verdict.possible()) {
+            return "";
+        }
+        if (drag.job().isPresent()) {
+            boolean usesStream =
+                    verdict.reasons().stream().anyMatch(reason -> reason.code().equals(Jobs.STREAM_CODE));
+            return "The whole job gets " + node + " as its new home. "
+                    + drag.job().get().home()
+                    + (usesStream ? " is still needed for its terminal or pipe." : " is then no longer needed for it.");
+        }
+        List<String> homes = drag.programs().stream()
+                .map(program -> program.key().home())
+                .filter(home -> !home.equals(node))
+                .distinct()
+                .toList();
+        String moves = drag.programs().size() == 1 ? "Only this process moves. " : "Only these processes move. ";
+        return moves
+                + (homes.isEmpty()
+                        ? "At home, no other node is needed."
+                        : homes.size() == 1
+                                ? "The home node " + homes.getFirst() + " is still needed."
+                                : "The home nodes are still needed.");
     }
 
     /** Returns the headline, the estimated cost and the reasons in one line. */
@@ -42,7 +76,7 @@ public final class PreflightText {
         String reasons = preflight instanceof Preflight.Answered answered
                 ? answered.verdict().reasons().stream()
                         .map(Reason::text)
-                        .map(PlainText::of)
+                        .map(NodeWords::of)
                         .collect(Collectors.joining("; "))
                 : "";
         return headline(preflight, node)

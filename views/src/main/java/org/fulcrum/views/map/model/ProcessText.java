@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.MoveProgress;
@@ -21,16 +22,7 @@ public final class ProcessText {
      * beginning.
      */
     public static String command(ProcessSnapshot process) {
-        String text = Formats.shortCommand(process.command(), COMMAND_CHARACTERS);
-        return text.isBlank() ? unnamed(process) : text;
-    }
-
-    /**
-     * Returns the text for a process without a command. Nodes of other sites do not report the commands of their
-     * programs.
-     */
-    private static String unnamed(ProcessSnapshot process) {
-        return process.user().isEmpty() ? "(guest of another site)" : Formats.program("", COMMAND_CHARACTERS);
+        return Formats.program(process, COMMAND_CHARACTERS);
     }
 
     /** Returns a short name of the process, for use in a sentence. */
@@ -52,6 +44,9 @@ public final class ProcessText {
 
     private static String moveProgress(Activity move) {
         double fraction = MoveProgress.fraction(move);
+        if (move.copy().round() > 0 && move.phase() == MovePhase.STREAM) {
+            return "to " + move.to() + ", " + Formats.age(move.copy().remainingMillis()) + " left";
+        }
         String to = "to " + move.to() + ", " + Formats.phase(move.phase());
         return fraction < 0 ? to : to + " " + Math.round(fraction * 100) + " %";
     }

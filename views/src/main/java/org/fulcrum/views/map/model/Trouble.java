@@ -39,7 +39,7 @@ public enum Trouble {
         if (Freshness.of(node.ageMillis()) == Freshness.SILENT) {
             return SILENT;
         }
-        if (stall(node) >= HIGH_STALL || node.memoryUsedFraction() >= FULL_MEMORY) {
+        if (lacksMemory(node)) {
             return MEMORY;
         }
         return node.demandPerCpu() >= LoadBar.CROWDED ? CROWDED : NONE;
@@ -51,5 +51,10 @@ public enum Trouble {
      */
     public static double stall(NodeSnapshot node) {
         return Math.max(node.memoryPressurePercent() / 100, node.memoryStall());
+    }
+
+    /** Returns whether programs wait for memory on a node, or almost no memory is left. */
+    public static boolean lacksMemory(NodeSnapshot node) {
+        return stall(node) >= HIGH_STALL || node.memoryUsedFraction() >= FULL_MEMORY;
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.kit.data.NodeCommands;
 
 /** Records the commands for nodes and sites as text, for example {@code drain n2}. */
@@ -25,7 +26,12 @@ public final class AskedCommands implements NodeCommands {
 
     /** Returns the commands of a map, which also record the nodes that are shown. */
     public MapCommands forMap(Consumer<List<ProcessKey>> chooseNode) {
-        return new MapCommands(this, sites, node -> recorded.add("show " + node), chooseNode);
+        return new MapCommands(this, sites, node -> recorded.add("show " + node), chooseNode, new RecordedCommands());
+    }
+
+    @Override
+    public void prepareSwitchOff(String node) {
+        recorded.add("prepare " + node);
     }
 
     @Override

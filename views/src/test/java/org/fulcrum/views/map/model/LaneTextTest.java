@@ -18,7 +18,7 @@ class LaneTextTest {
     @Test
     void anotherSiteShowsItsStateAndExchangedProcesses() {
         assertEquals(
-                "site b, priority 1, detached, 3 left, 2 nodes, 8 CPUs, load 2.00 of 8 CPUs wanted, memory 16.0 of 32.0"
+                "site b, its guests have priority 1 here, detached, 3 left, 2 nodes, 8 CPUs, load 2.00 of 8 CPUs wanted, memory 16.0 of 32.0"
                         + " GiB, 1 guest here, 2 local programs there",
                 LaneText.accessible(Samples.site("b", false, 1, 2)));
     }
@@ -26,7 +26,7 @@ class LaneTextTest {
     @Test
     void aSiteWithoutReportHasNoFigures() {
         assertEquals(
-                "site z, no priority, attached, no information yet, 0 guests here, 0 local programs there",
+                "site z, no partner, attached, no information yet, 0 guests here, 0 local programs there",
                 LaneText.accessible(Samples.siteWithoutReport("z")));
         assertEquals("Local nodes disagree: priority 1 on n1", LaneText.conflict(Samples.siteWithoutReport("z")));
     }

@@ -1,0 +1,55 @@
+package org.fulcrum.app;
+
+import java.util.concurrent.CompletableFuture;
+import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.Jobs;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.SwitchOffPlan;
+import org.fulcrum.runtime.api.job.SwitchOffState;
+
+/** Sends each query and order for jobs over the current connection. */
+record ReconnectingJobs(ReconnectingConnection connections) implements Jobs {
+    @Override
+    public CompletableFuture<HomeJobs> ofNode(String node) {
+        return connections.ask(connection -> connection.jobs().ofNode(node));
+    }
+
+    @Override
+    public CompletableFuture<Verdict> explain(JobKey job, Destination to) {
+        return connections.ask(connection -> connection.jobs().explain(job, to));
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> move(JobKey job, Destination to) {
+        return connections.ask(connection -> connection.jobs().move(job, to));
+    }
+
+    @Override
+    public CompletableFuture<Integer> signal(JobKey job, int signal) {
+        return connections.ask(connection -> connection.jobs().signal(job, signal));
+    }
+
+    @Override
+    public CompletableFuture<SwitchOffPlan> planDrain(String node) {
+        return connections.ask(connection -> connection.jobs().planDrain(node));
+    }
+
+    @Override
+    public CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds) {
+        return connections.ask(connection -> connection.jobs().drain(node, reason, deadlineSeconds));
+    }
+
+    @Override
+    public CompletableFuture<SwitchOffState> drainState(String node) {
+        return connections.ask(connection -> connection.jobs().drainState(node));
+    }
+
+    @Override
+    public CompletableFuture<String> free(String node, String subject) {
+        return connections.ask(connection -> connection.jobs().free(node, subject));
+    }
+}

@@ -1,0 +1,128 @@
+package org.fulcrum.app.gallery;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.Jobs;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.job.SwitchOffPlan;
+import org.fulcrum.runtime.api.job.SwitchOffState;
+
+/** Groups the programs of a sample snapshot into jobs of three or four processes. Refuses all orders. */
+final class SampleJobs implements Jobs {
+    private static final int PROCESSES_PER_JOB = 4;
+    private static final List<String> NAMES = List.of("membrane", "sweep-17", "", "bootstrap");
+    private static final String SOCKET =
+            "process %d: descriptor 5 is a TCP connection to 10.0.0.9:5432, which ends outside of the job";
+
+    private final Map<String, List<JobSnapshot>> byHome = new HashMap<>();
+    private final Map<String, Long> bytesById = new HashMap<>();
+
+    SampleJobs(ClusterSnapshot snapshot) {
+        Map<String, List<ProcessSnapshot>> programs = snapshot.processes().stream()
+                .filter(p -> !p.user().isEmpty())
+                .collect(Collectors.groupingBy(p -> p.key().home()));
+        programs.forEach((home, own) -> byHome.put(
+                home,
+                own.stream()
+                        .gather(Gatherers.windowFixed(PROCESSES_PER_JOB))
+                        .filter(members -> members.size() > 2)
+                        .map(members -> job(members, snapshot.takenAt()))
+                        .toList()));
+    }
+
+    private JobSnapshot job(List<ProcessSnapshot> members, Instant now) {
+        ProcessSnapshot first = members.getFirst();
+        int pid = first.key().pid();
+        int variant = (pid / 100 + pid + 2) % 5;
+        String id = "j-" + first.key().home() + "x" + pid;
+        bytesById.put(
+                id, members.stream().mapToLong(ProcessSnapshot::residentBytes).sum());
+        return new JobSnapshot(
+                new JobKey(id, first.key().home(), pid),
+                NAMES.get(variant % NAMES.size()),
+                "running",
+                first.user(),
+                first.command(),
+                IntStream.range(0, members.size())
+                        .mapToObj(i -> new JobSnapshot.Member(
+                                members.get(i).key().pid(),
+                                members.get(i).node(),
+                                members.get(i).command(),
+                                variant % 2 == 0 ? i : -1))
+                        .toList(),
+                now.minusMillis(first.aliveMillis()),
+                Optional.empty(),
+                variant == 1 ? SOCKET.formatted(pid) : "");
+    }
+
+    @Override
+    public CompletableFuture<HomeJobs> ofNode(String node) {
+        return CompletableFuture.completedFuture(new HomeJobs(byHome.getOrDefault(node, List.of()), Map.of()));
+    }
+
+    @Override
+    public CompletableFuture<Verdict> explain(JobKey job, Destination to) {
+        return CompletableFuture.completedFuture(
+                Verdict.of(List.of(), bytesById.getOrDefault(job.id(), 0L), 180).withTotalMillis(6_400));
+    }
+
+    @Override
+    public CompletableFuture<SwitchOffPlan> planDrain(String node) {
+        List<SwitchOffPlan.Step> steps = byHome.getOrDefault(node, List.of()).stream()
+                .map(job -> new SwitchOffPlan.Step(
+                        job.key().id(),
+                        job.command(),
+                        job.obstacle().isEmpty() ? "node4" : "",
+                        bytesById.getOrDefault(job.key().id(), 0L),
+                        6_400,
+                        job.obstacle().isEmpty()
+                                ? List.of()
+                                : job.members().stream()
+                                        .map(member -> SOCKET.formatted(member.pid()))
+                                        .toList(),
+                        job.name().startsWith("sweep") && job.obstacle().isEmpty()))
+                .toList();
+        return CompletableFuture.completedFuture(
+                new SwitchOffPlan(steps, List.of(), List.of("process 812 of ada: tmux")));
+    }
+
+    @Override
+    public CompletableFuture<SwitchOffState> drainState(String node) {
+        return CompletableFuture.completedFuture(new SwitchOffState(false, List.of(), List.of()));
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> move(JobKey job, Destination to) {
+        return SampleOperator.refuse();
+    }
+
+    @Override
+    public CompletableFuture<Integer> signal(JobKey job, int signal) {
+        return SampleOperator.refuse();
+    }
+
+    @Override
+    public CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds) {
+        return SampleOperator.refuse();
+    }
+
+    @Override
+    public CompletableFuture<String> free(String node, String subject) {
+        return SampleOperator.refuse();
+    }
+}

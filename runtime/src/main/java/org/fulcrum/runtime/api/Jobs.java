@@ -1,0 +1,49 @@
+package org.fulcrum.runtime.api;
+
+import java.util.concurrent.CompletableFuture;
+import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.SwitchOffPlan;
+import org.fulcrum.runtime.api.job.SwitchOffState;
+
+/**
+ * Queries and orders for whole jobs of the local site. Implementations are thread-safe. No method blocks, and each
+ * future may fail with {@link OperatorException}.
+ */
+public interface Jobs {
+    /** Code of the warning that a job would still need its old home for a terminal or a pipe. */
+    String STREAM_CODE = "job-stream";
+
+    /** Returns the jobs of one node that the user may see. */
+    CompletableFuture<HomeJobs> ofNode(String node);
+
+    /** Checks whether a job can get a new home. */
+    CompletableFuture<Verdict> explain(JobKey job, Destination to);
+
+    /** Gives a job a new home. */
+    CompletableFuture<MoveResult> move(JobKey job, Destination to);
+
+    /** Sends a signal to the processes of a job, and returns their number. */
+    CompletableFuture<Integer> signal(JobKey job, int signal);
+
+    /** Returns the preview of {@link #drain}. Requires the role operator. */
+    CompletableFuture<SwitchOffPlan> planDrain(String node);
+
+    /**
+     * Orders a node to send its guests away, and to give its jobs new homes. Requires the role operator.
+     *
+     * @param deadlineSeconds time until the switch-off; 0 for none
+     */
+    CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds);
+
+    /** Returns the progress of {@link #drain}. Requires the role operator. */
+    CompletableFuture<SwitchOffState> drainState(String node);
+
+    /**
+     * Frees one job from the terminals and pipes of a node that is being drained. The job's input ends, and its output
+     * continues in a file. Requires the role operator.
+     *
+     * @param subject as in {@code NodeNeed}
+     */
+    CompletableFuture<String> free(String node, String subject);
+}

@@ -1,0 +1,8 @@
+package org.fulcrum.runtime.api.job;
+
+/**
+ * Names a job in an order. The order fails if the job has another home by now.
+ *
+ * @param pid the first process, on the home node
+ */
+public record JobKey(String id, String home, int pid) {}

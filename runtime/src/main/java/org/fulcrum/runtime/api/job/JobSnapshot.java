@@ -1,0 +1,42 @@
+package org.fulcrum.runtime.api.job;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A job, as its home node reports it.
+ *
+ * @param name name that the user has given; may be empty
+ * @param state {@code running}, {@code moving}, {@code in-doubt}, {@code ended}, {@code lost} or {@code merged}
+ * @param members the processes, the first process first; empty after the end
+ * @param end how the job has ended; empty while it lives
+ * @param obstacle why the job cannot get a new home; empty if nothing is known to prevent this
+ */
+public record JobSnapshot(
+        JobKey key,
+        String name,
+        String state,
+        String user,
+        String command,
+        List<Member> members,
+        Instant started,
+        Optional<End> end,
+        String obstacle) {
+    /**
+     * A process of a job.
+     *
+     * @param pid process id on the home node
+     * @param node node on which the process runs
+     * @param rank rank in its MPI job; -1 for other processes
+     */
+    public record Member(int pid, String node, String command, int rank) {}
+
+    /** The end of a job. {@code text} is its status or the cause, such as {@code status 0}. */
+    public record End(Instant time, String text) {}
+
+    /** Copies the list. */
+    public JobSnapshot {
+        members = List.copyOf(members);
+    }
+}

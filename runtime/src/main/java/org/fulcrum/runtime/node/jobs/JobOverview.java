@@ -1,0 +1,113 @@
+package org.fulcrum.runtime.node.jobs;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveTiming;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.move.process.ProcessStatus;
+import org.fulcrum.runtime.move.rules.Preflight;
+import org.fulcrum.runtime.node.membership.Visibility;
+
+/** Describes the jobs of this node for consoles, with their ranks and obstacles. Thread-safe. */
+final class JobOverview {
+    private static final int MAX_ENDED = 50;
+    private static final String HIDDEN = "only its user and operators see the reason";
+
+    /** With this cause, an examination does not measure how fast the job writes. */
+    private static final JobMoves.Options QUICK =
+            new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.LOAD);
+
+    private final JobListing listing;
+    private final Ranks ranks = new Ranks();
+    private final KnownObstacles obstacles = new KnownObstacles();
+
+    JobOverview(JobListing listing) {
+        this.listing = listing;
+    }
+
+    Ranks ranks() {
+        return ranks;
+    }
+
+    HomeJobs of(Visibility view) {
+        List<ProcessStatus> atHome = listing.managed().get().stream()
+                .filter(process -> process.residency() == Residency.AT_HOME)
+                .toList();
+        obstacles.update(examinations(atHome));
+        List<JobRow> rows = listing.rows("", view).stream()
+                .filter(row -> row.home().equals(listing.self())
+                        && !(row.state().equals(JobRow.MOVING)
+                                && row.processes().isEmpty()))
+                .toList();
+        List<JobSnapshot> jobs = Stream.concat(
+                        rows.stream().filter(row -> row.ended() == null),
+                        rows.reversed().stream()
+                                .filter(row -> row.ended() != null)
+                                .limit(MAX_ENDED))
+                .map(row -> snapshot(row, view))
+                .toList();
+        Map<Integer, String> byPid = new HashMap<>();
+        for (ProcessStatus process : atHome) {
+            String text = obstacle(process.key().toString(), process.uid(), view);
+            if (!text.isEmpty() && view.seesProgramsOf(process.uid())) {
+                byPid.put(process.key().pid(), text);
+            }
+        }
+        return new HomeJobs(jobs, byPid);
+    }
+
+    private Map<String, Supplier<List<Reason>>> examinations(List<ProcessStatus> atHome) {
+        Map<String, Supplier<List<Reason>>> all = new LinkedHashMap<>();
+        listing.registry()
+                .running()
+                .forEach(job -> all.put(
+                        job.id(),
+                        () -> listing.moves()
+                                .explain(job, Optional.empty(), QUICK)
+                                .reasons()));
+        atHome.forEach(process -> all.put(
+                process.key().toString(),
+                () -> Preflight.examine(process.key().pid())
+                        .map(Preflight.Findings::reasons)
+                        .orElse(List.of())));
+        return all;
+    }
+
+    /** An obstacle can name files, which reveal as much as arguments. */
+    private String obstacle(String subject, int uid, Visibility view) {
+        String text = obstacles.of(subject);
+        return text.isEmpty() || view.reader().seesArgumentsOf(uid) ? text : HIDDEN;
+    }
+
+    private JobSnapshot snapshot(JobRow row, Visibility view) {
+        return new JobSnapshot(
+                new JobKey(row.id(), row.home(), row.pid()),
+                row.name(),
+                row.state(),
+                row.user(),
+                row.command(),
+                row.processes().stream()
+                        .map(member -> new JobSnapshot.Member(
+                                member.pid(), member.node(), member.command(), ranks.of(member.pid())))
+                        .toList(),
+                Instant.parse(row.started()),
+                Optional.ofNullable(row.ended())
+                        .map(time -> new JobSnapshot.End(
+                                Instant.parse(time), row.status() == null ? row.detail() : "status " + row.status())),
+                row.state().equals(JobRow.IN_DOUBT)
+                        ? "its move is in doubt: " + row.detail()
+                        : obstacle(row.id(), row.uid(), view));
+    }
+}

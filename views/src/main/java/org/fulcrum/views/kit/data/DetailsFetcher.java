@@ -1,0 +1,139 @@
+package org.fulcrum.views.kit.data;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.Access;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.NodePartners;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.runtime.api.job.HomeJobs;
+
+/**
+ * Asks nodes for the {@link ClusterDetails}. A node is asked for its jobs when its processes have changed, and
+ * otherwise seldom. All intervals grow with the cluster. Thread-safe.
+ */
+final class DetailsFetcher {
+    private static final int MAX_OPEN_QUESTIONS = 32;
+    private static final long MIN_INTERVAL_MILLIS = 4_000;
+    private static final long INTERVAL_MILLIS_PER_NODE = 50;
+
+    /** After a change, this part of the interval is enough. */
+    private static final int FASTER_AFTER_CHANGE = 8;
+
+    private static final int SLOWER_WITHOUT_PROCESSES = 4;
+    private static final long ACCESS_INTERVAL_MILLIS = 30_000;
+
+    private final Operator operator;
+    private final Map<String, Question> jobQuestions = new HashMap<>();
+    private final Map<String, HomeJobs> jobs = new ConcurrentHashMap<>();
+    private final Question accessQuestion = new Question();
+    private final Question partnersQuestion = new Question();
+    private final AtomicInteger openQuestions = new AtomicInteger();
+    private volatile Access access = Access.UNKNOWN;
+    private volatile Map<String, NodePartners> partners = Map.of();
+
+    /** A question that is repeated. Its {@code cause} stands for the facts on which the answer depends. */
+    private final class Question {
+        private volatile boolean isOpen;
+        private boolean wasAsked;
+        private long askedMillis;
+        private long cause;
+
+        @SuppressWarnings("FutureReturnValueIgnored") // after a failure, the old answer stays until the next question
+        <T> void askIfDue(
+                long nowMillis,
+                long intervalMillis,
+                long newCause,
+                Supplier<CompletableFuture<T>> ask,
+                Consumer<T> answered) {
+            long waitMillis = newCause == cause ? intervalMillis : intervalMillis / FASTER_AFTER_CHANGE;
+            if (isOpen
+                    || wasAsked && Math.abs(nowMillis - askedMillis) < waitMillis
+                    || openQuestions.get() >= MAX_OPEN_QUESTIONS) {
+                return;
+            }
+            isOpen = true;
+            wasAsked = true;
+            askedMillis = nowMillis;
+            cause = newCause;
+            openQuestions.incrementAndGet();
+            ask.get().thenAccept(answered).whenComplete((_, _) -> {
+                isOpen = false;
+                openQuestions.decrementAndGet();
+            });
+        }
+    }
+
+    DetailsFetcher(Operator operator) {
+        this.operator = operator;
+    }
+
+    /** Sends the questions that are due, and returns the answers so far. */
+    synchronized ClusterDetails update(ClusterSnapshot snapshot) {
+        long now = snapshot.takenAt().toEpochMilli();
+        long interval = Math.max(
+                MIN_INTERVAL_MILLIS, INTERVAL_MILLIS_PER_NODE * snapshot.nodes().size());
+        accessQuestion.askIfDue(
+                now,
+                access.equals(Access.UNKNOWN) ? MIN_INTERVAL_MILLIS : ACCESS_INTERVAL_MILLIS,
+                0,
+                operator::access,
+                answer -> access = answer);
+        if (snapshot.sites().size() > 1 || !partners.isEmpty()) {
+            partnersQuestion.askIfDue(
+                    now,
+                    2 * interval,
+                    31 * snapshot.policy().version() + snapshot.nodes().size(),
+                    operator::partners,
+                    answer -> partners =
+                            answer.stream().collect(Collectors.toMap(NodePartners::node, node -> node, (a, _) -> a)));
+        }
+        askForJobs(snapshot, now, interval);
+        return new ClusterDetails(jobs, access, partners);
+    }
+
+    private void askForJobs(ClusterSnapshot snapshot, long now, long interval) {
+        Map<String, Long> causes = new HashMap<>();
+        snapshot.processes()
+                .forEach(p -> causes.merge(p.key().home(), 31L * p.key().pid() + p.epoch(), Long::sum));
+        Optional<String> site = snapshot.sites().stream()
+                .filter(SiteSnapshot::local)
+                .map(SiteSnapshot::name)
+                .findFirst();
+        List<NodeSnapshot> nodes = snapshot.nodes().stream()
+                .filter(node ->
+                        !node.observer() && site.map(node.site()::equals).orElse(true))
+                .toList();
+        Set<String> names = nodes.stream().map(NodeSnapshot::name).collect(Collectors.toSet());
+        jobQuestions.keySet().retainAll(names);
+        jobs.keySet().retainAll(names);
+        // The node that has waited longest is first, so that a limit of questions leaves no node out.
+        nodes.stream()
+                .filter(node -> node.ageMillis() < Freshness.SILENT_MILLIS)
+                .map(node -> Map.entry(node.name(), jobQuestions.computeIfAbsent(node.name(), _ -> new Question())))
+                .sorted(Comparator.comparingLong(entry -> entry.getValue().askedMillis))
+                .forEach(entry -> {
+                    String node = entry.getKey();
+                    long cause = causes.getOrDefault(node, 0L);
+                    entry.getValue()
+                            .askIfDue(
+                                    now,
+                                    cause == 0 ? SLOWER_WITHOUT_PROCESSES * interval : interval,
+                                    cause,
+                                    () -> operator.jobs().ofNode(node),
+                                    answer -> jobs.put(node, answer));
+                });
+    }
+}

@@ -1,0 +1,88 @@
+package org.fulcrum.views.kit.data;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.job.HomeJobs;
+
+/** Finds the jobs of one snapshot. Immutable. */
+public final class JobIndex {
+    private record Membership(JobEntry job, int rank) {}
+
+    private final Map<String, HomeJobs> reports;
+    private final Map<String, JobEntry> byId = new LinkedHashMap<>();
+    private final Map<ProcessKey, Membership> byProcess = new HashMap<>();
+    private final Map<String, List<JobEntry>> groupsByHome = new HashMap<>();
+
+    JobIndex(ClusterSnapshot snapshot, Map<String, HomeJobs> reports, Predicate<String> isDown) {
+        this.reports = reports;
+        // Just after a move, the answer of the old home still lists the job, but the snapshot has none of its
+        // processes.
+        reports.forEach((home, report) -> report.jobs().stream()
+                .filter(_ -> !isDown.test(home))
+                .forEach(job -> byId.merge(
+                        job.key().id(),
+                        JobEntry.of(job, snapshot),
+                        (a, b) -> b.hasEnded()
+                                        || b.processes().size() > a.processes().size()
+                                ? b
+                                : a)));
+        for (JobEntry job : byId.values()) {
+            job.job()
+                    .members()
+                    .forEach(member -> byProcess.put(
+                            new ProcessKey(job.home(), member.pid()), new Membership(job, member.rank())));
+            if (job.isGroup()) {
+                groupsByHome.computeIfAbsent(job.home(), _ -> new ArrayList<>()).add(job);
+            }
+        }
+    }
+
+    /** Returns the living jobs, and the latest jobs that have ended. */
+    public Collection<JobEntry> all() {
+        return Collections.unmodifiableCollection(byId.values());
+    }
+
+    public Optional<JobEntry> job(String id) {
+        return Optional.ofNullable(byId.get(id));
+    }
+
+    /** Returns the job of a process. */
+    public Optional<JobEntry> of(ProcessKey process) {
+        return Optional.ofNullable(byProcess.get(process)).map(Membership::job);
+    }
+
+    /** Returns the job of a process, if the job has several processes. */
+    public Optional<JobEntry> groupOf(ProcessKey process) {
+        return of(process).filter(JobEntry::isGroup);
+    }
+
+    /** Returns the jobs of a node that have several processes. */
+    public List<JobEntry> groupsAt(String home) {
+        return groupsByHome.getOrDefault(home, List.of());
+    }
+
+    /** Returns the MPI rank of a process; -1 if it has none. */
+    public int rank(ProcessKey process) {
+        Membership membership = byProcess.get(process);
+        return membership == null ? -1 : membership.rank();
+    }
+
+    /** Returns why a process cannot move alone; empty if nothing is known to prevent this. */
+    public String obstacle(ProcessSnapshot process) {
+        HomeJobs report = reports.get(process.key().home());
+        return report == null || process.residency() != Residency.AT_HOME
+                ? ""
+                : report.obstacles().getOrDefault(process.key().pid(), "");
+    }
+}

@@ -1,0 +1,112 @@
+package org.fulcrum.views.maintenance;
+
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.job.SwitchOffPlan;
+import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.NodeWords;
+
+/** Texts of the pane that prepares a node for switching off. */
+final class MaintenanceText {
+    /** A node moves this many jobs at a time, but they share its network and its processors. */
+    private static final double SPEED_UP = 2;
+
+    private static final int MAX_WARNINGS = 2;
+    private static final int WARNING_CHARACTERS = 110;
+
+    private MaintenanceText() {}
+
+    static String headline(MaintenanceModel model, String node, List<NeedRow> rows) {
+        if (model.refusal().isPresent()) {
+            return "You may not see the plan for " + node + ".";
+        }
+        if (!model.failure().isEmpty() && model.stage() != MaintenanceModel.Stage.OFF) {
+            return "No answer from " + node + ": " + model.failure();
+        }
+        return switch (model.stage()) {
+            case ASKING -> "Asking " + node + "…";
+            case PLANNING ->
+                model.plan().map(plan -> plan(plan, rows, node)).orElse("Examining the jobs of " + node + "…");
+            case EMPTYING ->
+                "%s of %s jobs and guests still need %s."
+                        .formatted(
+                                Formats.count(model.progress().remaining()),
+                                Formats.count(model.progress().total()),
+                                node);
+            case READY ->
+                rows.isEmpty()
+                        ? "No job needs " + node + " any more."
+                        : Formats.quantity(rows.size(), "job or process", "jobs and processes")
+                                + " that you leave will notice the switch-off, and may die.";
+            case OFF -> node + " is not in the cluster now. When it is back, you can open it again here.";
+        };
+    }
+
+    private static String plan(MaintenanceModel.Plan plan, List<NeedRow> rows, String node) {
+        List<SwitchOffPlan.Step> leaving =
+                plan.jobs().jobs().stream().filter(step -> !step.to().isEmpty()).toList();
+        List<DrainPlan.Departure> guests = plan.programs().departures().stream()
+                .filter(guest -> !guest.process().home().equals(node))
+                .toList();
+        if (rows.isEmpty()) {
+            return "Nothing needs " + node + ". It will take no programs.";
+        }
+        long guestBytes = guests.stream().mapToLong(DrainPlan.Departure::bytes).sum();
+        DoubleSummaryStatistics times =
+                leaving.stream().mapToDouble(SwitchOffPlan.Step::millis).summaryStatistics();
+        double millis = Math.max(times.getMax(), times.getSum() / SPEED_UP);
+        double guestMillis = 1e3
+                * plan.programs().seconds()
+                * guestBytes
+                / Math.max(1, plan.programs().bytes());
+        return "%s and %s would leave with %s, in about %s."
+                .formatted(
+                        Formats.quantity(leaving.size(), "job"),
+                        Formats.quantity(guests.size(), "guest"),
+                        Formats.bytes(guestBytes
+                                + leaving.stream()
+                                        .mapToLong(SwitchOffPlan.Step::bytes)
+                                        .sum()),
+                        Formats.age(Math.round(Math.max(1_000, (leaving.isEmpty() ? 0 : millis) + guestMillis))));
+    }
+
+    /** Returns the number of obstacles that the user has not dealt with. */
+    static long openObstacles(MaintenanceModel model, List<NeedRow> rows) {
+        return rows.stream()
+                .filter(row -> row.isObstacle()
+                        && !model.has(row.subject(), MaintenanceModel.Choice.LEAVE)
+                        && !model.has(row.subject(), MaintenanceModel.Choice.FREE))
+                .count();
+    }
+
+    /** Returns whether the machine is or will be needed; empty while this is unknown. */
+    static String verdict(MaintenanceModel model, String node, List<NeedRow> rows) {
+        long obstacles = openObstacles(model, rows);
+        String count = Formats.quantity(obstacles, "obstacle");
+        return switch (model.stage()) {
+            case ASKING, OFF -> "";
+            case PLANNING ->
+                model.plan().isEmpty()
+                        ? ""
+                        : obstacles == 0
+                                ? "Afterwards " + node + " will not be needed"
+                                : node + " will still be needed: " + count;
+            case EMPTYING -> node + " is still needed" + (obstacles == 0 ? "" : ": " + count);
+            case READY -> node + " can be switched off";
+        };
+    }
+
+    static String warnings(List<String> all) {
+        List<String> lines = NodeWords.condensed(all);
+        return lines.stream()
+                        .limit(MAX_WARNINGS)
+                        .map(line -> PlainText.shortened(line, WARNING_CHARACTERS))
+                        .collect(Collectors.joining("\n"))
+                + (lines.size() > MAX_WARNINGS
+                        ? "; and " + Formats.quantity(lines.size() - MAX_WARNINGS, "more warning")
+                        : "");
+    }
+}

@@ -1,0 +1,121 @@
+package org.fulcrum.views;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.Access;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.Jobs;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.job.SwitchOffPlan;
+import org.fulcrum.runtime.api.job.SwitchOffState;
+import org.fulcrum.views.kit.data.ClusterDetails;
+import org.fulcrum.views.kit.data.SnapshotIndex;
+
+/** Records the questions and orders about jobs. A test gives the answers. */
+public final class ScriptedJobs implements Jobs {
+    /** The questions and orders as text, oldest first. */
+    public final List<String> requests = new CopyOnWriteArrayList<>();
+
+    private final Map<String, CompletableFuture<Object>> answers = new ConcurrentHashMap<>();
+
+    private <T> CompletableFuture<T> ask(String request, Class<T> type) {
+        CompletableFuture<Object> answer = new CompletableFuture<>();
+        requests.add(request);
+        answers.put(request, answer);
+        return answer.thenApply(type::cast);
+    }
+
+    /** Answers the latest request with this text. An exception lets the request fail. */
+    public void answer(String request, Object value) {
+        CompletableFuture<Object> answer =
+                Objects.requireNonNull(answers.remove(request), () -> request + " is not among " + requests);
+        if (value instanceof Exception failure) {
+            answer.completeExceptionally(failure);
+        } else {
+            answer.complete(value);
+        }
+    }
+
+    /** Returns a running job of the user ada. */
+    public static JobSnapshot job(String id, ProcessSnapshot... members) {
+        ProcessKey first = members[0].key();
+        return new JobSnapshot(
+                new JobKey(id, first.home(), first.pid()),
+                "pool",
+                "running",
+                "ada",
+                "python3 pool.py",
+                Stream.of(members)
+                        .map(p -> new JobSnapshot.Member(
+                                p.key().pid(), p.node(), p.command(), p.key().pid() - first.pid()))
+                        .toList(),
+                Samples.TAKEN_AT.minusSeconds(60),
+                Optional.empty(),
+                "");
+    }
+
+    /** Returns the index of a snapshot with some jobs, as a user with a role sees it. */
+    public static SnapshotIndex index(ClusterSnapshot snapshot, String role, JobSnapshot... jobs) {
+        Map<String, HomeJobs> byHome = new HashMap<>();
+        Stream.of(jobs)
+                .collect(Collectors.groupingBy(job -> job.key().home()))
+                .forEach((home, own) -> byHome.put(home, new HomeJobs(own, Map.of())));
+        return new SnapshotIndex(snapshot, new ClusterDetails(byHome, new Access("vera", role), Map.of()));
+    }
+
+    @Override
+    public CompletableFuture<HomeJobs> ofNode(String node) {
+        return ask("list " + node, HomeJobs.class);
+    }
+
+    @Override
+    public CompletableFuture<Verdict> explain(JobKey job, Destination to) {
+        return ask("explain " + job.id() + " " + to.word(), Verdict.class);
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> move(JobKey job, Destination to) {
+        return ask("move " + job.id() + " " + to.word(), MoveResult.class);
+    }
+
+    @Override
+    public CompletableFuture<Integer> signal(JobKey job, int signal) {
+        return ask("signal " + job.id() + " " + signal, Integer.class);
+    }
+
+    @Override
+    public CompletableFuture<SwitchOffPlan> planDrain(String node) {
+        return ask("plan " + node, SwitchOffPlan.class);
+    }
+
+    @Override
+    public CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds) {
+        return ask("drain " + node + " " + deadlineSeconds, NodeAvailability.class);
+    }
+
+    @Override
+    public CompletableFuture<SwitchOffState> drainState(String node) {
+        return ask("state " + node, SwitchOffState.class);
+    }
+
+    @Override
+    public CompletableFuture<String> free(String node, String subject) {
+        return ask("free " + subject, String.class);
+    }
+}

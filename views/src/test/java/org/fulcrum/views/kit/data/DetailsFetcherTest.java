@@ -1,0 +1,61 @@
+package org.fulcrum.views.kit.data;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.views.ClusterBuilder;
+import org.fulcrum.views.Samples;
+import org.fulcrum.views.ScriptedOperator;
+import org.junit.jupiter.api.Test;
+
+class DetailsFetcherTest {
+    private final ScriptedOperator operator = new ScriptedOperator();
+    private final DetailsFetcher fetcher = new DetailsFetcher(operator);
+
+    private void update(long millis, ProcessSnapshot... processes) {
+        ClusterSnapshot s = new ClusterBuilder()
+                .nodes(Samples.node("n1"))
+                .processes(processes)
+                .build();
+        fetcher.update(new ClusterSnapshot(
+                s.takenAt().plusMillis(millis),
+                s.self(),
+                s.nodes(),
+                s.processes(),
+                List.of(),
+                List.of(),
+                s.policy(),
+                s.sites(),
+                List.of()));
+    }
+
+    @Test
+    void nodeIsAskedAgainSoonOnlyIfItsProcessesHaveChanged() {
+        ProcessSnapshot first = Samples.process("n1", 7, "n1");
+        update(0, first);
+        operator.jobs.answer("list n1", new HomeJobs(List.of(), Map.of()));
+        update(1_000, first);
+        assertEquals(1, operator.jobs.requests.size());
+
+        update(1_200, first, Samples.process("n1", 8, "n1"));
+        assertEquals(2, operator.jobs.requests.size());
+    }
+
+    @Test
+    void largeClusterHasFewOpenQuestions() {
+        fetcher.update(new ClusterBuilder()
+                .nodes(IntStream.range(0, 500)
+                        .mapToObj(i -> Samples.node("n" + i))
+                        .toArray(NodeSnapshot[]::new))
+                .build());
+
+        assertTrue(operator.jobs.requests.size() <= 32, () -> operator.jobs.requests.size() + " questions");
+    }
+}
