@@ -92,6 +92,10 @@ final class ChaosRun {
         storm.varyMoves();
         storm.run(this::needsMoreMoves);
         tally.countCancellations(storm.cancelledMoves());
+        if (options.vm()) {
+            // On the emulated processor, a program with many calls would not end in time.
+            home.migrate(pid, home.name());
+        }
         ProgramRun.Outcome end = run.finish(ChaosLab.END_TIMEOUT);
         tally.addFailedMoves(name, storm.failedMoves());
         Optional<String> difference = end.differenceFrom(chaosLab.expected(name));
