@@ -346,6 +346,29 @@ class LiveMoveTest {
         }
     }
 
+    /** On a host, one such write has hundreds of parts. So it outlasts the rounds, and the freeze interrupts it. */
+    @SecondTier
+    @Test
+    void longWriteReturnsItsWholeLength() throws IOException {
+        Files.writeString(home.file("/tmp/writes.py"), """
+        import mmap, os, select
+        data = b"x" * (16 << 20)
+        zeros = mmap.mmap(-1, 1 << 30, mmap.MAP_PRIVATE, mmap.PROT_READ)
+        null = os.open("/dev/null", os.O_WRONLY)
+        lengths = {os.write(null, zeros)}
+        while not select.select([0], [], [], 0)[0]:
+            lengths.add(os.write(null, zeros))
+        print(lengths)
+        """);
+        try (Program program = new Program("/usr/bin/python3 /tmp/writes.py", 16)) {
+            for (int move = 0; move < 60; move++) {
+                JsonObject answer = home.migrate(program.pid, move % 2 == 0 ? "n2" : "n3", Duration.ofMillis(20));
+                assertTrue(answer.get("ok").getAsBoolean(), answer::toString);
+            }
+            program.assertEndsWith("{" + (1 << 30) + "}");
+        }
+    }
+
     /** With a mapping at 0x10000000000, the scratch region also gets another address than expected. */
     @SecondTier
     @ParameterizedTest

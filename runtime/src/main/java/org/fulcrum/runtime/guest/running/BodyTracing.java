@@ -140,7 +140,9 @@ public final class BodyTracing implements Tracer.Watcher {
         machines.forEach((hostTid, machine) -> {
             if (machine.state() == TraceeMachine.State.RUNNING && selection.test(hostTid)) {
                 delayed.add(hostTid);
-                interrupt(hostTid);
+                // The thread will run again, so pendingCalls must not give it the result of a transfer that is cut
+                // short.
+                sendInterrupt(hostTid);
             }
         });
         return List.copyOf(machines.keySet());
@@ -330,9 +332,13 @@ public final class BodyTracing implements Tracer.Watcher {
      * Interrupts a thread. Only afterwards may its system call be answered with a restart code, such as ERESTARTSYS.
      */
     void interrupt(int hostTid) {
+        sendInterrupt(hostTid);
+        pendingCalls.interrupted(hostTid);
+    }
+
+    private void sendInterrupt(int hostTid) {
         ptrace.interrupt(hostTid);
         notifications.noteInterrupt(hostTid);
-        pendingCalls.interrupted(hostTid);
     }
 
     private String reason(int hostTid) {
