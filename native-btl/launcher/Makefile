@@ -5,9 +5,9 @@ include ../common.mk
 
 ALL_CFLAGS = $(CFLAGS) $(WARN) -pthread -DFULCRUM_VERSION='"$(VERSION)"'
 
-PROGRAMS := fulcrum-run fulcrum-mpirun fulcrum-vessel fulcrum-idler
+PROGRAMS := fulcrum-run fulcrum-vessel fulcrum-idler
 
-all: $(PROGRAMS:%=$(OUT)/%) $(OUT)/fulcrum-job $(OUT)/fulcrum-keeper $(OUT)/parasite.bin $(OUT)/usage.bin
+all: $(PROGRAMS:%=$(OUT)/%) $(addprefix $(OUT)/,fulcrum-job fulcrum-keeper fulcrum-mpirun mpich-finalize.so parasite.bin usage.bin)
 
 $(OUT)/%: %.c Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
@@ -24,6 +24,12 @@ $(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) Makefile | $(OUT)
 
 $(OUT)/fulcrum-keeper: $(wildcard ../keeper/*.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
+
+$(OUT)/fulcrum-mpirun: $(wildcard ../mpirun/*.[ch] ../openmpi/best_nodes.[ch] ../self/conversation.[ch]) Makefile | $(OUT)
+	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
+
+$(OUT)/mpich-finalize.so: ../mpich/finalize.c Makefile | $(OUT)
+	$(CC) $(ALL_CFLAGS) -fPIC -shared -o $@ $<
 
 # parasite.c and usage.c are copied into other processes. They have no libc and no data. Their linker scripts define the
 # addresses of their functions.

@@ -252,7 +252,7 @@ static int execute(char **program)
 {
 	/*
 	 * An MPI program that runs without mpirun uses PMIx directly. With the default setting, PMIx creates a shared
-	 * mapping, and the process could not be moved (see fulcrum-mpirun.c).
+	 * mapping, and the process could not be moved (see mpirun/open_mpi.c).
 	 */
 	setenv("PMIX_MCA_gds", "hash", false);
 	/* libuv, which Julia and Node.js use, would create io_urings even if the program never needs them. */

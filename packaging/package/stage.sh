@@ -28,6 +28,8 @@ stage_node() {
   files "$home" "$repository/runtime/target/fulcrum-runtime.jar" "$repository"/packaging/jvm/{common,cli,node}.options
   programs "$home/bin" "$native"/fulcrum-{run,mpirun,job,self}
   files "$home/bin/openmpi" "$native"/openmpi/*.so
+  files "$home/bin" "$native/mpich-finalize.so"
+  [ "${FULCRUM_OPENMPI5:-}" = no ] || "$repository/packaging/openmpi5.sh" "$home/bin"
   gcc -O2 -s -std=gnu11 -Wall -Wextra -Werror -o "$home/bin/fulcrum" "$here/fulcrum.c"
   mkdir -p "$usr/bin" "$usr/../etc/fulcrum" # the key is copied there before the first start
   ln -s ../lib/fulcrum/bin/fulcrum{,-run,-mpirun,-self} "$usr/bin/"

@@ -104,7 +104,11 @@ final class Benches {
             new NamedBench(
                     "mpi-pairs",
                     "latency and bandwidth between two ranks, compared with TCP and shared memory (paper, Fig. 1)",
-                    nodes -> MpiPairs.measure(nodes.effort())));
+                    nodes -> MpiPairs.measure(nodes.effort())),
+            new NamedBench(
+                    "mpi-kinds",
+                    "latency and bandwidth of Open MPI 5 and MPICH, compared with Open MPI 4.1",
+                    nodes -> MpiKinds.measure(nodes.effort())));
 
     /** All benches, in the order in which they run. */
     static final List<NamedBench> ALL =

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.Mpi;
 import org.fulcrum.lab.MpiJob;
 import org.fulcrum.lab.MpiPrograms;
 
@@ -49,14 +50,24 @@ final class PingPong {
      * @param targets nodes to which the first ranks move before the measurement
      */
     List<JsonObject> run(String btl, String hosts, List<String> targets) throws IOException, InterruptedException {
-        Path program = lab.stateDirectory().resolve("mpi/pingpong");
+        List<String> options = List.of("--mca", "btl", btl + ",self", "--host", hosts);
+        return run(Mpi.OPEN_MPI_4, lab.stateDirectory().resolve("mpi/pingpong"), options, targets);
+    }
+
+    /** Runs one job of an MPI with the settings of Fulcrum. Both ranks start on the first node. */
+    List<JsonObject> run(Mpi mpi, List<String> targets) throws IOException, InterruptedException {
+        return run(mpi, mpi.installIn(lab).resolve("pingpong"), List.of(), targets);
+    }
+
+    private List<JsonObject> run(Mpi mpi, Path program, List<String> options, List<String> targets)
+            throws IOException, InterruptedException {
         Path startFile = lab.stateDirectory().resolve("begin");
         Files.deleteIfExists(startFile);
-        List<String> words = new ArrayList<>(List.of("--mca", "btl", btl + ",self", "--host", hosts, "-n", "2"));
-        words.addAll(List.of(program.toString(), "--json", "--wait", startFile.toString()));
+        List<String> words = new ArrayList<>(options);
+        words.addAll(List.of("-n", "2", program.toString(), "--json", "--wait", startFile.toString()));
         words.addAll(List.of("--sizes", sizes.stream().map(String::valueOf).collect(Collectors.joining(","))));
         words.addAll(List.of("--seconds-per-size", String.valueOf(secondsPerSize)));
-        MpiJob job = new MpiJob(lab, TIMEOUT, program.toString(), words);
+        MpiJob job = new MpiJob(lab, mpi, TIMEOUT, program.toString(), words);
         moveRanks(job, targets);
         Files.writeString(startFile, "");
         String output = job.end().requireSuccess();

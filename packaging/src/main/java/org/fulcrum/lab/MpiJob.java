@@ -16,8 +16,7 @@ import java.util.function.BooleanSupplier;
 import org.fulcrum.lab.Lab.CommandResult;
 
 /**
- * An Open MPI job under Fulcrum, started on the first node of a lab. The processes of the job are called ranks.
- * Thread-safe.
+ * An MPI job under Fulcrum, started on the first node of a lab. The processes of the job are called ranks. Thread-safe.
  */
 public final class MpiJob {
     private static final String FIRST_NODE = "n1";
@@ -57,13 +56,31 @@ public final class MpiJob {
      * @param words arguments of {@code fulcrum mpirun}
      */
     public MpiJob(Lab lab, List<String> nodes, Duration timeout, String program, List<String> words) {
+        this(lab, nodes, timeout, program, List.of("fulcrum", "mpirun"), words);
+    }
+
+    /** Starts a job with the mpirun of a certain MPI. Its ranks are moved between the first three nodes. */
+    public MpiJob(Lab lab, Mpi mpi, Duration timeout, String program, List<String> words) {
+        this(
+                lab,
+                List.of(FIRST_NODE, "n2", "n3"),
+                timeout,
+                program,
+                List.of("FULCRUM_MPIRUN=" + mpi.command("mpirun"), "fulcrum", "mpirun"),
+                words);
+    }
+
+    /** Starts a job with another launcher. Variables for it may stand in front of its name. */
+    public MpiJob(
+            Lab lab, List<String> nodes, Duration timeout, String program, List<String> launcher, List<String> words) {
         this.lab = lab;
         this.nodes = List.copyOf(nodes);
         this.program = program;
         firstNode = LabNode.of(lab, FIRST_NODE);
         // The lab runs all commands as root. Open MPI accepts this only with these variables.
-        List<String> command = new ArrayList<>(
-                List.of("env", "OMPI_ALLOW_RUN_AS_ROOT=1", "OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1", "fulcrum", "mpirun"));
+        List<String> command =
+                new ArrayList<>(List.of("env", "OMPI_ALLOW_RUN_AS_ROOT=1", "OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1"));
+        command.addAll(launcher);
         command.addAll(words);
         end = CompletableFuture.supplyAsync(
                 () -> lab.exec(firstNode.name(), timeout, command.toArray(String[]::new)),

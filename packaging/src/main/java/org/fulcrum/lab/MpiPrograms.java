@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Open MPI programs that check their own results. {@code exchange} sends messages in all ways that MPI offers, and
@@ -56,14 +57,22 @@ public final class MpiPrograms {
      * @param directory directory for the programs and their sources, for example one that the nodes of a lab can read
      */
     public static void compile(Path directory) throws IOException {
-        PreparedFiles.copy("mpi", MpiPrograms::make, directory);
+        PreparedFiles.copy("mpi", sources -> make(sources, "all"), directory);
     }
 
-    private static void make(Path directory) throws IOException {
+    /** Like {@link #compile}, for exchange, pingpong and corners, and with the compiler of a certain MPI. */
+    static void compileWith(String mpicc, String name, Path directory) throws IOException {
+        // Otherwise the wrappers of conda-forge ask for the compiler of conda-forge.
+        String compiler = "MPICC=OMPI_CC=gcc MPICH_CC=gcc " + mpicc;
+        PreparedFiles.copy(name, sources -> make(sources, compiler, "exchange", "pingpong", "corners"), directory);
+    }
+
+    private static void make(Path directory, String... arguments) throws IOException {
         for (String name : SOURCES) {
             copy(name, directory.resolve(name));
         }
-        PreparedFiles.run(List.of("make", "-j2", "-C", directory.toString()));
+        PreparedFiles.run(Stream.concat(Stream.of("make", "-j2", "-C", directory.toString()), Stream.of(arguments))
+                .toList());
     }
 
     private static void copy(String name, Path to) throws IOException {

@@ -5,7 +5,8 @@ OUT    ?= .
 CFLAGS ?= -O2 -g
 FFLAGS ?= -O2 -g
 
-c_compile = $(MPICC) $(CFLAGS) -std=gnu11 -Wall -Wextra -Werror -pthread
+# GCC takes the MPI_STATUSES_IGNORE of MPICH for an array that is too small.
+c_compile = $(MPICC) $(CFLAGS) -std=gnu11 -Wall -Wextra -Werror -Wno-stringop-overflow -pthread
 # Each program has its own directory for modules. Otherwise, two compilers could write kernel.mod at the same time.
 f_compile = $(MPIFC) $(FFLAGS) -std=f2008 -Wall -Wextra -Werror -J$(@D)/$(@F).modules
 

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "mpirun",
         mixinStandardHelpOptions = true,
-        description = "Runs an Open MPI job whose ranks Fulcrum can move. Same as fulcrum-mpirun.",
+        description = "Runs a job of Open MPI or MPICH whose ranks Fulcrum can move. Same as fulcrum-mpirun.",
         footer = {
             "",
             "Each rank is a managed process. It moves alone, while the other ranks continue. All words except the",
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "  fulcrum mpirun -n 4 ./simulate input",
             "  fulcrum mpirun --best -n 8 ./render       each rank on the best node for it; home is this node",
             "  fulcrum mpirun --no-auto --host n1,n2 -n 2 ./pair",
-            "  fulcrum mpirun --settings                 show the settings for Open MPI, with reasons"
+            "  fulcrum mpirun --settings                 show the settings for the MPI, with reasons"
         })
 public final class MpirunVerb implements Callable<Integer> {
     @Parameters(
@@ -28,7 +28,7 @@ public final class MpirunVerb implements Callable<Integer> {
             paramLabel = "[FLAGS] MPIRUN-OPTIONS PROG ARGS",
             description =
                     "Flags of fulcrum-mpirun (--best, --no-auto, --other-clusters, --portable, --native, --or-else-run,"
-                            + " --settings), then the arguments of mpirun.")
+                            + " --spread, --mpi=NAME, --rank, --settings), then the arguments of mpirun.")
     private List<String> words = List.of();
 
     @Override
