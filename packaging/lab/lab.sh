@@ -2,7 +2,7 @@
 # A virtual cluster on one machine. Each node has its own network, host name, mounts (/tmp, /dev/shm, /run/fulcrum),
 # process numbers and clock. The nodes can reach each other only through their network addresses.
 #
-#   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--debian] [--cpus F] [--memory MIB] [--swap MIB] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | off NODE | on NODE | status [--json] | down
+#   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--debian] [--slurm] [--cpus F] [--memory MIB] [--swap MIB] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | off NODE | on NODE | status [--json] | down
 #
 # The namespaces exist as long as the processes that hold them. Nothing is mounted or linked outside of these
 # namespaces. When these holders are dead, only the control groups of nodes and guests, the file of --swap and the
@@ -65,6 +65,8 @@ source "$here/parts/status.sh"
 source "$here/parts/ending.sh"
 # shellcheck source=packaging/lab/parts/power.sh
 source "$here/parts/power.sh"
+# shellcheck source=packaging/lab/parts/slurm.sh
+source "$here/parts/slurm.sh"
 
 find_java() {
   local home=${FULCRUM_JAVA_HOME:-}
@@ -91,8 +93,8 @@ copy_programs() {
     cp -p "$jar" "$state/lib/" # with its time, because the caches belong to this jar
     cp "$repository"/packaging/jvm/{common,cli,node}.options "$state/lib/"
     find "$aot" -name '*.aot' -exec cp {} "$state/lib/" \; 2>/dev/null || true
-    cp "$repository"/native-btl/target/native/fulcrum-{run,self,mpirun} "$state/bin/"
-    cp -r "$repository"/native-btl/target/native/openmpi "$state/bin/"
+    cp "$repository"/native-btl/target/native/{fulcrum-{run,self,mpirun},mpich-finalize.so} "$state/bin/"
+    cp -r "$repository"/native-btl/target/native/openmpi* "$state/bin/"
     cat >"$state/bin/fulcrum" <<TEXT
 #!/bin/sh
 case \${1:-} in
@@ -101,6 +103,8 @@ mpirun)
     shift
     # A lab has no ssh.
     export OMPI_MCA_plm_rsh_agent="\${OMPI_MCA_plm_rsh_agent:-$state/bin/lab-rsh}"
+    export PRTE_MCA_plm_ssh_agent="\${PRTE_MCA_plm_ssh_agent:-$state/bin/lab-rsh}"
+    export HYDRA_LAUNCHER="\${HYDRA_LAUNCHER:-rsh}" HYDRA_LAUNCHER_EXEC="\${HYDRA_LAUNCHER_EXEC:-$state/bin/lab-rsh}"
     exec "$state/bin/fulcrum-mpirun" "\$@"
     ;;
 node)
@@ -121,13 +125,14 @@ TEXT
 }
 
 up() {
-  local nodes=3 number owner='' debian=''
+  local nodes=3 number owner='' debian='' slurm=''
   while [ $# -gt 0 ]; do
     case $1 in
       --nodes) nodes=${2:-} && shift 2 || usage 2 ;;
       --site) sites+=("${2:-}") && shift 2 || usage 2 ;;
       --vm) machines+=("${2:-}") && shift 2 || usage 2 ;;
       --debian) debian=yes && shift ;;
+      --slurm) slurm=yes && shift ;;
       --cpus) cpus=${2:-} && shift 2 || usage 2 ;;
       --memory) memory=${2:-} && shift 2 || usage 2 ;;
       --swap) swap=${2:-} && shift 2 || usage 2 ;;
@@ -155,6 +160,8 @@ up() {
   [[ $automation =~ ^(manual|partial|full)$ ]] || die 2 '--automation takes manual, partial or full'
   [[ $owner =~ ^([1-9][0-9]*)?$ ]] || die 2 '--while takes the pid of a process'
   [ -z "$debian" ] || [ -z "$cpus$memory${machines[*]}" ] || die 2 '--debian cannot be combined with --cpus, --memory or --vm'
+  [ -z "$slurm" ] || [ -z "$debian$cpus$memory${machines[*]}" ] ||
+    die 2 '--slurm cannot be combined with --debian, --cpus, --memory or --vm'
   if is_up; then die 1 "lab '$lab' is already running; end it with ./fulcrum lab down"; fi
   sweep
   rm -rf "${logs:?}/$lab"
@@ -169,6 +176,7 @@ up() {
       die 1 "cannot prepare the virtual machine: $(tail -n 1 "$state/lab.log")"
   fi
   [ -z "$debian" ] || "$here/debian-root.sh" >"$state/debian-root"
+  [ -z "$slurm" ] || prepare_slurm
   copy_programs
   if starts_runtimes; then make_keys; fi
   write_hosts
@@ -177,6 +185,7 @@ up() {
   make_console_network
   start_runtimes
   if starts_runtimes; then await_joined; elif is_debian; then await_booted; fi
+  if has_slurm; then for number in $(seq "$nodes"); do await_slurm "n$number"; done; fi
   if has_limits; then for number in $(seq "$nodes"); do limit "n$number"; done; fi
   touch "$state/up"
   trap - EXIT
@@ -220,6 +229,8 @@ enter() { # NODE CMD…
   fi
   export FULCRUM_LAB_MARK=$state PATH=$state/bin:$PATH
   unset FULCRUM_LAB
+  # shellcheck source=/dev/null
+  if has_slurm; then source "$state/slurm/environment"; fi
   if has_limits; then enter_groups "$node" "$$"; fi
   # nsenter changes the working directory. The command runs in the caller's directory, if the node has this directory.
   # shellcheck disable=SC2016

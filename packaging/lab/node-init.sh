@@ -24,6 +24,16 @@ read -r _ <"$state/start" || exit 1
 
 [ ! -e "${state%/*}/debian-root" ] || exec unshare --cgroup "${state%/*}/bin/debian-node.sh" "$state" "$node"
 
+slurm=${state%/*}/slurm
+if [ -e "$slurm/environment" ]; then
+  # shellcheck source=/dev/null
+  source "$slurm/environment"
+  munged --force --key-file "$slurm/munge.key" --socket /tmp/munge.socket --pid-file /tmp/munge.pid \
+    --log-file "$state/munge.log" --seed-file /tmp/munge.seed
+  [ "$node" != "$(cat "$slurm/controller")" ] || slurmctld -L "$state/slurmctld.log"
+  slurmd -b -L "$state/slurmd.log" -d "$(command -v slurmstepd)"
+fi </dev/null
+
 # Open MPI uses this server to start programs on this node.
 "${state%/*}/bin/lab-rsh" --serve "$(sed -n 's/^bind.address=//p' "$state/node.properties")" \
   >"$state/rsh.log" 2>&1 </dev/null &

@@ -70,7 +70,7 @@ remove_groups() {
 
 remove_groups_of() { # NODE
   local group
-  for group in $(guest_groups_of "$1") $(groups_of "$1"); do
+  for group in $(guest_groups_of "$1") $(slurm_groups_of "$1") $(groups_of "$1"); do
     [ ! -d "$group" ] || until_deadline "$namespace_seconds" find "$group" -type d -delete 2>/dev/null ||
       say "the control group $group is still in use"
   done

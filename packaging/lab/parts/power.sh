@@ -56,6 +56,7 @@ switch_on() { # NODE
   if starts_runtimes; then
     until_deadline "$rejoin_seconds" has_rejoined "$node" || die 1 "$node has not joined after $rejoin_seconds s"
   fi
+  if has_slurm; then await_slurm "$node"; fi
   if has_limits; then
     IFS=: read -r cpus memory <"$state/limits"
     limit "$node"

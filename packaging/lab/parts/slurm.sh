@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# A part of lab.sh: Slurm on all nodes, with its controller on the last one. node-init.sh starts the daemons.
+
+has_slurm() { [ -e "$state/slurm/environment" ]; }
+
+# Slurm names its control groups after the nodes, and all labs have the same names.
+require_room_for_slurm() {
+  local other
+  [ -d /sys/fs/cgroup/freezer ] || die 78 '--slurm requires cgroup v1; boot with systemd.unified_cgroup_hierarchy=0'
+  for other in "$labs"/*/slurm; do
+    [ ! -d "$other" ] || die 1 "only one lab can have Slurm; end the lab '$(basename "${other%/*}")' first"
+  done
+  mkdir "$state/slurm"
+}
+
+prepare_slurm() {
+  local root libraries directory=$state/slurm last
+  one_lab_at_a_time require_room_for_slurm
+  root=$("$here/slurm-root.sh" 2>>"$state/lab.log") || die 1 "cannot get Slurm: $(tail -n 1 "$state/lab.log")"
+  libraries=$root/usr/lib/x86_64-linux-gnu
+  last=$(node_names | tail -n 1)
+  echo "$last" >"$directory/controller"
+  (umask 077 && head -c 128 /dev/urandom >"$directory/munge.key")
+  printf '%s\n' CgroupPlugin=cgroup/v1 ConstrainCores=yes ConstrainRAMSpace=yes >"$directory/cgroup.conf"
+  cat >"$directory/slurm.conf" <<TEXT
+ClusterName=lab
+SlurmctldHost=$last
+AuthInfo=socket=/tmp/munge.socket
+CommunicationParameters=NoInAddrAny,NoCtldInAddrAny
+PluginDir=$libraries/slurm-wlm
+StateSaveLocation=$directory/state
+SlurmdSpoolDir=/tmp/slurmd
+SlurmctldPidFile=/tmp/slurmctld.pid
+SlurmdPidFile=/tmp/slurmd.pid
+MailProg=/bin/true
+ProctrackType=proctrack/cgroup
+TaskPlugin=task/cgroup,task/affinity
+JobAcctGatherType=jobacct_gather/cgroup
+SelectType=select/cons_tres
+SelectTypeParameters=CR_Core_Memory
+DefMemPerCPU=300
+ReturnToService=2
+NodeName=n[1-${last#n}] $(LD_LIBRARY_PATH=$libraries/slurm-wlm "$root/bin/slurmd" -C | grep -o 'CPUs=.*ThreadsPerCore=[0-9]*') RealMemory=4000
+PartitionName=all Nodes=ALL Default=YES
+TEXT
+  cat >"$directory/environment" <<TEXT
+export SLURM_CONF=$directory/slurm.conf PATH=$root/bin:\$PATH
+export LD_LIBRARY_PATH=$libraries:$libraries/slurm-wlm\${LD_LIBRARY_PATH:+:\$LD_LIBRARY_PATH}
+TEXT
+}
+
+# A node that has not registered since its boot is unknown, down or not responding.
+slurm_has() { # NODE
+  [[ $(enter "$1" sinfo --noheader --nodes "$1" --format %t 2>/dev/null) =~ ^(idle|mix|alloc|drain|drng|comp|resv)$ ]]
+}
+
+await_slurm() { # NODE
+  is_off "$(cat "$state/slurm/controller")" || until_deadline "$rejoin_seconds" slurm_has "$1" ||
+    die 1 "Slurm has not started on $1: $(tail -qn 2 "$state/$1"/slurm*.log)"
+}
+
+slurm_groups_of() { # NODE
+  [ -z "$1" ] || ! has_slurm || find /sys/fs/cgroup -mindepth 2 -maxdepth 2 -type d -name "slurm_$1"
+}
