@@ -39,9 +39,11 @@ class JobsAtDeskTest {
     private static final Path LOG = Path.of("target", "jobs-at-desk.log");
 
     /** A pool whose processes compute a little, and whose first process counts. */
-    private static final String POOL = "import itertools, multiprocessing, time\n"
-            + "with multiprocessing.Pool(3) as pool:\n"
-            + "    for i in itertools.count(): print(i, sum(pool.map(abs, range(9))), flush=True); time.sleep(0.2)\n";
+    private static final String POOL = """
+            import itertools, multiprocessing, time
+            with multiprocessing.Pool(3) as pool:
+                for i in itertools.count(): print(i, sum(pool.map(abs, range(9))), flush=True); time.sleep(0.2)
+            """;
 
     /** Starts a job that needs nothing of its node, and returns its id. */
     private static String start(Lab lab, String node, String name, String program) {
