@@ -52,7 +52,7 @@ static void print_setting(struct setting setting)
 static void set(struct setting setting)
 {
 	if (setenv(setting.name, setting.value, false) != 0)
-		fail(EXIT_FAILURE, "%s: %s", setting.name, strerror(errno));
+		die(EXIT_FAILURE, "%s: %s", setting.name, strerror(errno));
 }
 
 static const struct mpi *mpi_named(const char *name)
@@ -61,7 +61,7 @@ static const struct mpi *mpi_named(const char *name)
 		if (strcmp(name, mpis[i]->name) == 0)
 			return mpis[i];
 	}
-	fail(EXIT_USAGE, "--mpi takes openmpi4, openmpi5 or mpich, not \"%s\"", name);
+	die(EXIT_USAGE, "--mpi takes openmpi4, openmpi5 or mpich, not \"%s\"", name);
 }
 
 /* Handles an option of fulcrum-mpirun. Returns false for the first word that belongs to mpirun. */
@@ -98,7 +98,7 @@ static _Noreturn void become(const struct words *command, const char *advice)
 	execvp(command->at[0], command->at);
 	int error = errno;
 
-	fail(error == ENOENT ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE, "%s: %s%s", command->at[0], strerror(error),
+	die(error == ENOENT ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE, "%s: %s%s", command->at[0], strerror(error),
 	     error == ENOENT ? advice : "");
 }
 

@@ -61,7 +61,7 @@ static void add_arguments(const struct launch *launch, struct words *command)
 
 	for (char **word = launch->arguments; *word != NULL;) {
 		if (is_option_in(*word, " configfile "))
-			fail(EXIT_USAGE, "with -configfile, write `fulcrum mpirun --rank` in front of each program in the "
+			die(EXIT_USAGE, "with -configfile, write `fulcrum mpirun --rank` in front of each program in the "
 					 "file, and start mpirun itself");
 		if ((*word)[0] == '-') {
 			names_hosts |= is_option_in(*word, " f hostfile machinefile machine host hosts hostlist ");

@@ -53,7 +53,7 @@ void recognise_mpi(struct launch *launch);
 /* support.c */
 
 void print_error(const char *format, ...) __attribute__((format(printf, 1, 2)));
-_Noreturn void fail(int status, const char *format, ...) __attribute__((format(printf, 2, 3)));
+_Noreturn void die(int status, const char *format, ...) __attribute__((format(printf, 2, 3)));
 char *formatted(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void add_word(struct words *words, const char *word);
 void add_words(struct words *words, char *const *more);

@@ -33,7 +33,7 @@ static char *component_path(const char *name)
 	struct stat found;
 
 	if (stat(directory, &found) != 0 || !S_ISDIR(found.st_mode))
-		fail(EXIT_NOT_FOUND, "%s: the directory with Fulcrum's Open MPI components was not found%s",
+		die(EXIT_NOT_FOUND, "%s: the directory with Fulcrum's Open MPI components was not found%s",
 		     directory, strcmp(name, "openmpi5") == 0 ? "; in a checkout, run packaging/openmpi5.sh" : "");
 	return formatted("SYSTEM_DEFAULT:%s", directory);
 }
@@ -93,7 +93,7 @@ static char *exec_agent(const struct launch *launch)
 	add_rank_prefix(launch, &prefix);
 	agent = prefix.at[0];
 	if (strchr(agent, ' ') != NULL)
-		fail(EXIT_CANNOT_EXECUTE, "%s: Open MPI 5 cannot use a path with a blank", agent);
+		die(EXIT_CANNOT_EXECUTE, "%s: Open MPI 5 cannot use a path with a blank", agent);
 	for (size_t i = 1; i < prefix.count; i++)
 		agent = formatted("%s %s", agent, prefix.at[i]);
 	return agent;

@@ -79,5 +79,5 @@ void recognise_mpi(struct launch *launch)
 		print_error("%s names no known MPI, so it gets the settings for Open MPI 4.1; --mpi chooses others",
 			    launch->mpirun);
 	else
-		fail(EXIT_CANNOT_EXECUTE, "%s is \"%s\", but " SUPPORTED, launch->mpirun, first_line(version));
+		die(EXIT_CANNOT_EXECUTE, "%s is \"%s\", but " SUPPORTED, launch->mpirun, first_line(version));
 }

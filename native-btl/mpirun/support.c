@@ -29,7 +29,7 @@ void print_error(const char *format, ...)
 	va_end(arguments);
 }
 
-void fail(int status, const char *format, ...)
+void die(int status, const char *format, ...)
 {
 	va_list arguments;
 
@@ -46,7 +46,7 @@ char *formatted(const char *format, ...)
 
 	va_start(arguments, format);
 	if (vasprintf(&text, format, arguments) < 0)
-		fail(EXIT_FAILURE, "out of memory");
+		die(EXIT_FAILURE, "out of memory");
 	va_end(arguments);
 	return text;
 }
@@ -55,7 +55,7 @@ void add_word(struct words *words, const char *word)
 {
 	words->at = reallocarray(words->at, words->count + 2, sizeof(char *));
 	if (words->at == NULL)
-		fail(EXIT_FAILURE, "out of memory");
+		die(EXIT_FAILURE, "out of memory");
 	words->at[words->count++] = (char *)word;
 	words->at[words->count] = NULL;
 }
@@ -118,7 +118,7 @@ char *beside_this_program(const char *name)
 	ssize_t length = readlink("/proc/self/exe", path, sizeof(path) - 1);
 
 	if (length <= 0)
-		fail(EXIT_FAILURE, "cannot find the directory of this program: %s", strerror(errno));
+		die(EXIT_FAILURE, "cannot find the directory of this program: %s", strerror(errno));
 	path[length] = '\0';
 	*strrchr(path, '/') = '\0';
 	return formatted("%s/%s", path, name);
@@ -129,7 +129,7 @@ char *runner(void)
 	char *path = beside_this_program("fulcrum-run");
 
 	if (access(path, X_OK) != 0)
-		fail(errno == ENOENT ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE, "%s: %s", path, strerror(errno));
+		die(errno == ENOENT ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE, "%s: %s", path, strerror(errno));
 	return path;
 }
 
