@@ -38,7 +38,7 @@ class PolicyTextTest {
             movesInFlight 2.7  | line 2: movesInFlight must be a whole number, not 2.7
             movesInFlight 0    | line 2: movesInFlight is 0.0; it must lie between 1.0 and 1000.0
             freshMillis 1e99   | line 2: freshMillis must be a whole number, not 1.0E99
-            speed 3            | line 2: no parameter is named 'speed'; the parameters are automation, aggressiveness, detached, forbidden, jobMoves, freshMillis, hysteresis, margin, megabytesPerSecond, memoryStall, memoryThreshold, movesInFlight, pauseMillis, payback, residencyMillis, room
+            speed 3            | line 2: no parameter is named 'speed'; the parameters are automation, aggressiveness, detached, forbidden, jobMoves, partners, public, freshMillis, hysteresis, margin, megabytesPerSecond, memoryStall, memoryThreshold, movesInFlight, pauseMillis, payback, residencyMillis, room
             detached a,a       | line 2: detached must be 'none', 'all' or site names separated by commas, not 'a,a'
             detached a,,b      | line 2: detached must be 'none', 'all' or site names separated by commas, not 'a,,b'
             hysteresis 2 3     | line 2: expected NAME VALUE, found 'hysteresis 2 3'
