@@ -40,7 +40,7 @@ final class SampleJobs implements Jobs {
                 home,
                 own.stream()
                         .gather(Gatherers.windowFixed(PROCESSES_PER_JOB))
-                        .filter(members -> members.size() > 2)
+                        .filter(members -> own.size() >= PROCESSES_PER_JOB && members.size() > 2)
                         .map(members -> job(members, snapshot.takenAt()))
                         .toList()));
     }
