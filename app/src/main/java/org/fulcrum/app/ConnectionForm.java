@@ -14,7 +14,7 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.Region;
 import javafx.scene.layout.StackPane;
 import javafx.scene.layout.VBox;
-import org.fulcrum.runtime.api.ConnectionSettings;
+import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.views.kit.Controls;
 
 /**

@@ -39,7 +39,7 @@ class ArchitectureTest {
     static final ArchRule THE_CONSOLE_USES_ONLY_THE_RUNTIME_API = noClasses()
             .should()
             .dependOnClassesThat(RUNTIME_INTERNALS)
-            .because("the console joins a cluster with api.Connector and needs only the API of the runtime");
+            .because("the console joins a cluster with api.connection.Connector and needs only the API of the runtime");
 
     @ArchTest
     static final ArchRule ONLY_THE_GALLERY_USES_ITS_CLASSES = noClasses()

@@ -18,12 +18,12 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.fulcrum.runtime.api.Connection;
-import org.fulcrum.runtime.api.ConnectionSettings;
-import org.fulcrum.runtime.api.Connector;
-import org.fulcrum.runtime.api.ConsoleKey;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.connection.Connection;
+import org.fulcrum.runtime.api.connection.ConnectionSettings;
+import org.fulcrum.runtime.api.connection.Connector;
+import org.fulcrum.runtime.api.connection.ConsoleKey;
 import org.jgroups.JChannel;
 import org.jgroups.util.DefaultSocketFactory;
 

@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
-import org.fulcrum.runtime.api.Connection;
-import org.fulcrum.runtime.api.Connector;
 import org.fulcrum.runtime.api.EventExport;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.connection.Connection;
+import org.fulcrum.runtime.api.connection.Connector;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

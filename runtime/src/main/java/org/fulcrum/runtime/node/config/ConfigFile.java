@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeature;
 import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.api.ConnectionSettings;
+import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.Seed;

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.api;
+package org.fulcrum.runtime.api.connection;
 
 import java.nio.file.Path;
 

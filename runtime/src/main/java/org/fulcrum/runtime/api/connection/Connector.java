@@ -1,11 +1,12 @@
-package org.fulcrum.runtime.api;
+package org.fulcrum.runtime.api.connection;
 
 import java.util.ServiceLoader;
+import org.fulcrum.runtime.api.OperatorException;
 
 /**
  * Connects a console to a cluster. The console joins as an observer: a member that has the rights of its user's role,
  * but runs no processes. The runtime implements this interface. A console gets the implementation from {@link #find()},
- * and uses no package of the runtime except this one.
+ * and uses no package of the runtime except api.
  */
 public interface Connector {
     /**
