@@ -24,6 +24,7 @@
 #include <unistd.h>
 
 #include "pump.h"
+#include "signals.h"
 #include "stub.h"
 
 /* These numbers are also in Agent.java. */
@@ -57,13 +58,6 @@ static long fork_agent(uint64_t flags, pid_t pid, int exit_signal, int channel)
 	if (child == 0)
 		keep_only(channel);
 	return child > 0 ? pidfd : child;
-}
-
-static int wait_status(const siginfo_t *end)
-{
-	if (end->si_code == CLD_EXITED)
-		return W_EXITCODE(end->si_status, 0);
-	return end->si_status | (end->si_code == CLD_DUMPED ? WCOREFLAG : 0);
 }
 
 /* Reaps children until there are none. Stores the status of the job's first process before that process disappears. */

@@ -12,28 +12,14 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "signals.h"
+
 enum { RUNTIME = 0 };
 
 /* Stub.java reads this layout. */
 struct report {
 	int32_t signal, to_group, sender_pid, sender_uid;
 };
-
-static sigset_t only(int number)
-{
-	sigset_t set;
-
-	sigemptyset(&set);
-	sigaddset(&set, number);
-	return set;
-}
-
-static bool take_pending(int number)
-{
-	sigset_t set = only(number);
-
-	return sigtimedwait(&set, NULL, &(struct timespec){0}) == number;
-}
 
 /*
  * Starts a child that reports whether it has got a signal too. Such a signal was sent to the process group, whose
@@ -58,16 +44,6 @@ static int start_group_member(void)
 	_exit(0);
 }
 
-static void act_by_default(int number)
-{
-	sigset_t set = only(number);
-
-	signal(number, SIG_DFL);
-	raise(number);
-	sigprocmask(SIG_UNBLOCK, &set, NULL);
-	sigprocmask(SIG_BLOCK, &set, NULL);
-}
-
 static void report_signal(const struct signalfd_siginfo *info, int group_member)
 {
 	struct report report = {(int)info->ssi_signo, 0, (int)info->ssi_pid, (int)info->ssi_uid};
@@ -80,14 +56,6 @@ static void report_signal(const struct signalfd_siginfo *info, int group_member)
 	send(RUNTIME, &report, sizeof(report), MSG_NOSIGNAL | MSG_DONTWAIT);
 	if (report.signal == SIGTSTP)
 		act_by_default(SIGTSTP);
-}
-
-static __attribute__((noreturn)) void end_like(int status)
-{
-	prctl(PR_SET_DUMPABLE, 0);
-	if (WIFSIGNALED(status))
-		act_by_default(WTERMSIG(status));
-	_exit(WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status));
 }
 
 void stub_run(uint64_t moved_signals)

@@ -7,7 +7,7 @@ ALL_CFLAGS = $(CFLAGS) $(WARN) -pthread -DFULCRUM_VERSION='"$(VERSION)"'
 
 PROGRAMS := fulcrum-run fulcrum-vessel fulcrum-idler
 
-all: $(PROGRAMS:%=$(OUT)/%) $(addprefix $(OUT)/,fulcrum-job fulcrum-keeper fulcrum-mpirun mpich-finalize.so parasite.bin usage.bin)
+all: $(PROGRAMS:%=$(OUT)/%) $(addprefix $(OUT)/,fulcrum-job fulcrum-keeper fulcrum-mpirun fulcrum-slurm mpich-finalize.so parasite.bin usage.bin)
 
 $(OUT)/%: %.c Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
@@ -26,6 +26,9 @@ $(OUT)/fulcrum-keeper: $(wildcard ../keeper/*.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
 
 $(OUT)/fulcrum-mpirun: $(wildcard ../mpirun/*.[ch] ../openmpi/best_nodes.[ch] ../self/conversation.[ch]) Makefile | $(OUT)
+	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
+
+$(OUT)/fulcrum-slurm: $(wildcard ../slurm/*.[ch] ../keeper/signals.[ch] ../self/conversation.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
 
 $(OUT)/mpich-finalize.so: ../mpich/finalize.c Makefile | $(OUT)

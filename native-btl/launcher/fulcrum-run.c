@@ -28,6 +28,7 @@
 #include "numpy_version.h"
 
 #define ANSWER_TIMEOUT_MILLIS 20000
+#define SHORT_TIMEOUT_MILLIS 3000
 #define BUSY_PAUSE_MILLIS 200
 #define MAX_NAME_BYTES 64
 #define MAX_BUSY_TRIES 300
@@ -52,10 +53,15 @@ enum outcome { REGISTERED, REFUSED, NO_NODE, BUSY, OTHER_HOME };
 /* For OTHER_HOME: where and with which token the program can start. */
 static const char *ticket;
 
+/* True with --if-possible: the program starts soon and without a message, whatever the node does. */
+static bool is_optional;
+
 static void print_error(const char *format, ...)
 {
 	va_list arguments;
 
+	if (is_optional)
+		return;
 	va_start(arguments, format);
 	fputs("fulcrum-run: ", stderr);
 	vfprintf(stderr, format, arguments);
@@ -66,7 +72,8 @@ static void print_error(const char *format, ...)
 static void usage(FILE *to)
 {
 	fputs("usage: fulcrum-run [--portable | --native] [--best] [--no-auto] [--other-clusters]\n"
-	      "                   [--home best|here] [--name NAME] [--or-else-run] [--] PROG [ARGS...]\n"
+	      "                   [--home best|here] [--name NAME] [--or-else-run] [--if-possible]\n"
+	      "                   [--] PROG [ARGS...]\n"
 	      "Runs a program so that Fulcrum can move it to another node.\n\n"
 	      "  --portable     allow only instructions that all nodes support, by environment\n"
 	      "                 variables; the default if the nodes differ\n"
@@ -79,6 +86,7 @@ static void usage(FILE *to)
 	      "  --no-auto      move the program only on request\n"
 	      "  --other-clusters  allow automatic moves to other sites\n"
 	      "  --or-else-run  run the program even if no node manages it\n"
+	      "  --if-possible  the same, but wait at most 3 s for the node, and print no message\n"
 	      "  --help, --version\n\n"
 	      "The variable FULCRUM_SOCKET contains the path of the node's socket. The default is\n"
 	      "/tmp/fulcrum-UID/fulcrum.sock if you run your own node, else " FULCRUM_DEFAULT_SOCKET ".\n"
@@ -191,7 +199,8 @@ static enum outcome try_to_register(const struct options *options)
 	struct conversation connection;
 	enum outcome outcome;
 
-	if (!conversation_open(&connection, buffer, sizeof(buffer), ANSWER_TIMEOUT_MILLIS)) {
+	if (!conversation_open(&connection, buffer, sizeof(buffer),
+			       is_optional ? SHORT_TIMEOUT_MILLIS : ANSWER_TIMEOUT_MILLIS)) {
 		print_error("no node at %s: %s; start one with 'fulcrum node'", conversation_socket_path(),
 			    strerror(errno));
 		return NO_NODE;
@@ -204,7 +213,7 @@ static enum outcome try_to_register(const struct options *options)
 /* A loop over input files can start more programs at once than the node has connections. These programs wait. */
 static enum outcome register_with_node(const struct options *options)
 {
-	for (int tries = 0; tries < MAX_BUSY_TRIES; tries++) {
+	for (int tries = 0; tries < (is_optional ? SHORT_TIMEOUT_MILLIS / BUSY_PAUSE_MILLIS : MAX_BUSY_TRIES); tries++) {
 		enum outcome outcome = try_to_register(options);
 
 		if (outcome != BUSY)
@@ -296,6 +305,7 @@ static int parse(int argc, char **argv, struct options *options)
 					      {"no-auto", no_argument, NULL, 'a'},
 					      {"other-clusters", no_argument, NULL, 'c'},
 					      {"or-else-run", no_argument, NULL, 'o'},
+					      {"if-possible", no_argument, NULL, 'i'},
 					      {"help", no_argument, NULL, 'h'},
 					      {"version", no_argument, NULL, 'v'},
 					      {NULL, 0, NULL, 0}};
@@ -333,6 +343,9 @@ static int parse(int argc, char **argv, struct options *options)
 		case 'o':
 			options->or_else_run = true;
 			break;
+		case 'i':
+			options->or_else_run = is_optional = true;
+			break;
 		case 'h':
 			usage(stdout);
 			exit(EXIT_SUCCESS);
@@ -369,5 +382,6 @@ int main(int argc, char **argv)
 			return outcome == REFUSED ? EXIT_REFUSED : EX_UNAVAILABLE;
 		print_error("running %s without Fulcrum; the program cannot be moved to another node", argv[program]);
 	}
+	is_optional = false; /* a program that cannot start always gets its message */
 	return execute(argv + program);
 }

@@ -93,7 +93,7 @@ copy_programs() {
     cp -p "$jar" "$state/lib/" # with its time, because the caches belong to this jar
     cp "$repository"/packaging/jvm/{common,cli,node}.options "$state/lib/"
     find "$aot" -name '*.aot' -exec cp {} "$state/lib/" \; 2>/dev/null || true
-    cp "$repository"/native-btl/target/native/{fulcrum-{run,self,mpirun},mpich-finalize.so} "$state/bin/"
+    cp "$repository"/native-btl/target/native/{fulcrum-{run,self,mpirun,slurm},mpich-finalize.so} "$state/bin/"
     cp -r "$repository"/native-btl/target/native/openmpi* "$state/bin/"
     cat >"$state/bin/fulcrum" <<TEXT
 #!/bin/sh

@@ -28,6 +28,7 @@ slurm=${state%/*}/slurm
 if [ -e "$slurm/environment" ]; then
   # shellcheck source=/dev/null
   source "$slurm/environment"
+  private_directory "$slurm/spool" mode=755
   munged --force --key-file "$slurm/munge.key" --socket /tmp/munge.socket --pid-file /tmp/munge.pid \
     --log-file "$state/munge.log" --seed-file /tmp/munge.seed
   [ "$node" != "$(cat "$slurm/controller")" ] || slurmctld -L "$state/slurmctld.log"

@@ -4,8 +4,9 @@
 set -euo pipefail
 
 readonly cache=/var/cache/fulcrum-slurm
-readonly packages=(slurmctld slurmd slurm-client slurm-wlm-basic-plugins munge libmunge2)
-readonly root=$cache/root
+readonly packages=(slurmctld slurmd slurm-client slurm-wlm-basic-plugins munge libmunge2 liblua5.1-0)
+root=$cache/root-$(cksum <<<"${packages[*]}" | cut -d ' ' -f 1)
+readonly root
 
 create() {
   local file name

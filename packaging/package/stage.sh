@@ -26,13 +26,13 @@ add_manuals() { # COMMAND
 stage_node() {
   local home=$usr/lib/fulcrum caches
   files "$home" "$repository/runtime/target/fulcrum-runtime.jar" "$repository"/packaging/jvm/{common,cli,node}.options
-  programs "$home/bin" "$native"/fulcrum-{run,mpirun,job,self}
+  programs "$home/bin" "$native"/fulcrum-{run,mpirun,job,self,slurm}
   files "$home/bin/openmpi" "$native"/openmpi/*.so
   files "$home/bin" "$native/mpich-finalize.so"
   [ "${FULCRUM_OPENMPI5:-}" = no ] || "$repository/packaging/openmpi5.sh" "$home/bin"
   gcc -O2 -s -std=gnu11 -Wall -Wextra -Werror -o "$home/bin/fulcrum" "$here/fulcrum.c"
   mkdir -p "$usr/bin" "$usr/../etc/fulcrum" # the key is copied there before the first start
-  ln -s ../lib/fulcrum/bin/fulcrum{,-run,-mpirun,-self} "$usr/bin/"
+  ln -s ../lib/fulcrum/bin/fulcrum{,-run,-mpirun,-self,-slurm} "$usr/bin/"
   add_java "$home" "$runtime_modules"
   env -i "$home/java/bin/java" -jar "$home/fulcrum-runtime.jar" --help >"$home/help.txt"
   # The caches stay valid in another directory while the jar keeps its size and time. dpkg and rpm preserve both.
@@ -42,6 +42,7 @@ stage_node() {
   files "$usr/lib/systemd/system" "$repository"/packaging/service/*
   install -D -m 644 "$here/$package/needrestart.conf" "$usr/../etc/needrestart/conf.d/fulcrum.conf"
   files "$usr/share/fulcrum/monitoring" "$repository"/packaging/monitoring/*
+  files "$usr/share/fulcrum/slurm" "$repository"/packaging/slurm/*
   files "$usr/share/doc/$package" "$repository"/docs/*.*
   add_manuals fulcrum
 }

@@ -54,12 +54,12 @@ limit() { # NODE
   done
 }
 
-# Prints the control groups that the runtime of a node has made for guests. Their names contain its PID namespace. If
-# another lab has got the same number meanwhile, its groups contain processes.
+# Prints the control groups that the runtime of a node has made for guests and for jobs of Slurm. Their names contain
+# its PID namespace. If another lab has got the same number meanwhile, its groups contain processes.
 guest_groups_of() { # NODE
   local namespace
   read -r namespace 2>/dev/null <"$state/$1/pid-namespace" || return 0
-  find /sys/fs/cgroup -type d -name "fulcrum-guest-$namespace-*" ! -exec grep -q . {}/cgroup.procs \; -print 2>/dev/null || true
+  find /sys/fs/cgroup -type d -name "fulcrum-*-$namespace-*" ! -exec grep -q . {}/cgroup.procs \; -print 2>/dev/null || true
 }
 
 # Removes the control groups. This is possible only after the last process in them has ended.

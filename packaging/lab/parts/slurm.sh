@@ -22,6 +22,8 @@ prepare_slurm() {
   echo "$last" >"$directory/controller"
   (umask 077 && head -c 128 /dev/urandom >"$directory/munge.key")
   printf '%s\n' CgroupPlugin=cgroup/v1 ConstrainCores=yes ConstrainRAMSpace=yes >"$directory/cgroup.conf"
+  mkdir "$directory/spool"
+  sed "s|/usr/bin/fulcrum-slurm|$state/bin/fulcrum-slurm|" "$repository/packaging/slurm/job_submit.lua" >"$directory/job_submit.lua"
   cat >"$directory/slurm.conf" <<TEXT
 ClusterName=lab
 SlurmctldHost=$last
@@ -29,7 +31,7 @@ AuthInfo=socket=/tmp/munge.socket
 CommunicationParameters=NoInAddrAny,NoCtldInAddrAny
 PluginDir=$libraries/slurm-wlm
 StateSaveLocation=$directory/state
-SlurmdSpoolDir=/tmp/slurmd
+SlurmdSpoolDir=$directory/spool
 SlurmctldPidFile=/tmp/slurmctld.pid
 SlurmdPidFile=/tmp/slurmd.pid
 MailProg=/bin/true
@@ -40,6 +42,9 @@ SelectType=select/cons_tres
 SelectTypeParameters=CR_Core_Memory
 DefMemPerCPU=300
 ReturnToService=2
+JobSubmitPlugins=lua
+JobFileAppend=1
+Prolog=$state/bin/fulcrum-slurm
 NodeName=n[1-${last#n}] $(LD_LIBRARY_PATH=$libraries/slurm-wlm "$root/bin/slurmd" -C | grep -o 'CPUs=.*ThreadsPerCore=[0-9]*') RealMemory=4000
 PartitionName=all Nodes=ALL Default=YES
 TEXT

@@ -108,7 +108,11 @@ final class Benches {
             new NamedBench(
                     "mpi-kinds",
                     "latency and bandwidth of Open MPI 5 and MPICH, compared with Open MPI 4.1",
-                    nodes -> MpiKinds.measure(nodes.effort())));
+                    nodes -> MpiKinds.measure(nodes.effort())),
+            new NamedBench(
+                    "slurm",
+                    "start and run time of a Slurm job that never moves, compared with Slurm alone",
+                    nodes -> SlurmOverhead.measure()));
 
     /** All benches, in the order in which they run. */
     static final List<NamedBench> ALL =

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javafx.application.Platform;
+import javafx.geometry.Bounds;
 import javafx.scene.Node;
 import javafx.scene.control.Labeled;
 import javafx.scene.input.KeyCode;
@@ -83,6 +84,7 @@ final class ConsoleRobot {
             case "drag" -> {
                 Node target = await(words.get(2));
                 robot.drag(await(words.get(1))).moveTo(target);
+                follow(target);
             }
             case "gone" ->
                 awaitFound(() ->
@@ -109,6 +111,17 @@ final class ConsoleRobot {
             default -> throw new IllegalArgumentException(words.getFirst());
         }
         return "";
+    }
+
+    /** The map scrolls while the pointer is near its edge. So the pointer follows its target until the target rests. */
+    private void follow(Node target) throws TimeoutException {
+        WaitForAsyncUtils.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS, () -> {
+            Bounds before = robot.bounds(target).query();
+            robot.moveTo(target);
+            WaitForAsyncUtils.sleep(100, TimeUnit.MILLISECONDS);
+            WaitForAsyncUtils.waitForFxEvents();
+            return before.equals(robot.bounds(target).query());
+        });
     }
 
     /** Waits until the window shows an element that matches the selector. */

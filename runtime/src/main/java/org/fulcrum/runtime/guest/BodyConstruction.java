@@ -240,6 +240,13 @@ final class BodyConstruction implements PrecopyReceiver.Target {
         Objects.requireNonNull(group).admit(bytes);
     }
 
+    /** Limits the memory of the body. */
+    void limitMemory(long bytes) {
+        GuestGroup g = Objects.requireNonNull(group);
+        g.setMaxBytes(bytes);
+        g.update(NodeMemory.availableBytes());
+    }
+
     /** Ends the promise of memory, because the body has its pages and runs. */
     void markArrived() {
         promise.close();

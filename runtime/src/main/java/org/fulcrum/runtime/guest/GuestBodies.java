@@ -139,6 +139,13 @@ public final class GuestBodies implements AutoCloseable {
         guests.stream().filter(GuestBody::isRunning).forEach(g -> g.requestReturn(cause));
     }
 
+    /** Restrains a guest, if it runs on this node. */
+    public void restrain(ProcessKey key, GuestRestraint restraint) {
+        guests.stream()
+                .filter(guest -> guest.isRunning() && guest.key().equals(key))
+                .forEach(guest -> guest.restrain(restraint));
+    }
+
     /** Returns whether this node has no body, not even one that is being built. */
     public boolean isEmpty() {
         return guests.isEmpty();

@@ -57,6 +57,7 @@ public final class GuestBody implements LinkedBody {
     private final HostedBody residency = new HostedBody();
     private final CommandQueue commands = new CommandQueue(this);
     private volatile @Nullable NotificationLoop loop;
+    private volatile GuestRestraint restraint = new GuestRestraint(0, false);
 
     GuestBody(GuestBodies host, AdmittedGuest admitted, MemoryPromises.Promise promise, FrameStream stream) {
         this.host = host;
@@ -300,6 +301,17 @@ public final class GuestBody implements LinkedBody {
 
     boolean isRunning() {
         return residency.state() == HostedBody.State.RUNNING;
+    }
+
+    /** Applies the restraint of a running body. */
+    void restrain(GuestRestraint wanted) {
+        if (wanted.memoryBytes() > 0 && wanted.memoryBytes() != restraint.memoryBytes()) {
+            construction.limitMemory(wanted.memoryBytes());
+        }
+        if (wanted.isSuspended() || restraint.isSuspended()) { // repeated, because a failed move ends a suspension
+            body().tracer().post(() -> session().tracing().setSuspended(wanted.isSuspended()));
+        }
+        restraint = wanted;
     }
 
     /** Asks the home node to take the program back. */

@@ -34,6 +34,7 @@ final class GuestGroup implements AutoCloseable {
     private List<Path> usageFiles = List.of();
     private long admittedBytes;
     private long limitBytes;
+    private long maxBytes = Long.MAX_VALUE;
     private long chargedBytes;
     private long cacheBytes;
     private boolean closed;
@@ -89,6 +90,11 @@ final class GuestGroup implements AutoCloseable {
         }
     }
 
+    /** Sets the memory that the guest may use at most, even on a node with more free memory. */
+    synchronized void setMaxBytes(long bytes) {
+        maxBytes = bytes + MARGIN_BYTES;
+    }
+
     /**
      * Adapts the memory limit. Returns whether the guest's memory has changed since the last time.
      *
@@ -116,10 +122,11 @@ final class GuestGroup implements AutoCloseable {
             cacheBytes = field("inactive_file", "memory.stat");
         }
         long usedBytes = charged - cacheBytes;
-        long next = nextLimit(admittedBytes, limitBytes, usedBytes, freeBytes);
+        long next = Math.min(maxBytes, nextLimit(admittedBytes, limitBytes, usedBytes, freeBytes));
         // The free memory of a node changes all the time, and a write is expensive for hundreds of guests.
         if (Math.abs(next - limitBytes) > (next - usedBytes) / TOLERANCE_DIVISOR
-                || limitBytes < admittedBytes + MARGIN_BYTES) {
+                || limitBytes < Math.min(maxBytes, admittedBytes + MARGIN_BYTES)
+                || limitBytes > maxBytes) {
             write(next, "memory.max", "memory.limit_in_bytes");
             limitBytes = next;
         }

@@ -41,6 +41,9 @@ public final class LogEvent {
     public static final Marker JOB_ARRIVED = MarkerFactory.getMarker("job.arrived");
     public static final Marker JOB_RESOLVED = MarkerFactory.getMarker("job.resolved");
     public static final Marker JOB_LOST = MarkerFactory.getMarker("job.lost");
+    public static final Marker SLURM_STATE = MarkerFactory.getMarker("slurm.state");
+    public static final Marker SLURM_HANDOVER = MarkerFactory.getMarker("slurm.handover");
+    public static final Marker SLURM_FAILED = MarkerFactory.getMarker("slurm.failed");
     public static final Marker GUEST_KILLED = MarkerFactory.getMarker("guest.killed");
     public static final Marker GUEST_DISTURBED = MarkerFactory.getMarker("guest.disturbed");
     public static final Marker HOME_DISCONNECTED = MarkerFactory.getMarker("home.disconnected");

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.balance.MoveLimits;
+import org.fulcrum.runtime.guest.GuestRestraint;
 import org.fulcrum.runtime.guest.pending.CallTotals;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
@@ -90,6 +91,9 @@ public interface Engine {
 
     /** Returns the bodies that this node hosts. */
     List<GuestProcess> guests();
+
+    /** Restrains a guest, if it runs on this node. Does not block. */
+    void restrain(ProcessKey guest, GuestRestraint restraint);
 
     /** Returns the number of bodies that are being built. To miss none, call this before {@link #guests}. */
     int arrivingGuests();

@@ -25,6 +25,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.balance.MoveLimits;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.guest.GuestBodies;
+import org.fulcrum.runtime.guest.GuestRestraint;
 import org.fulcrum.runtime.linux.body.KernelProbe;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.files.UserFiles;
@@ -232,6 +233,11 @@ public final class NodeEngine implements Engine {
     @Override
     public void setLimits(Supplier<MoveLimits> limits) {
         activities.setLimits(limits);
+    }
+
+    @Override
+    public void restrain(ProcessKey guest, GuestRestraint restraint) {
+        guestBodies.restrain(guest, restraint);
     }
 
     @Override

@@ -42,12 +42,15 @@ import org.fulcrum.runtime.node.report.DecisionLog;
 import org.fulcrum.runtime.node.report.ReportAssembly;
 import org.fulcrum.runtime.node.requests.LocalVerbs;
 import org.fulcrum.runtime.node.service.ServiceState;
+import org.fulcrum.runtime.node.slurm.AwayProcesses;
+import org.fulcrum.runtime.node.slurm.NodeSlurm;
 import org.fulcrum.runtime.node.socket.LocalServer;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.scheduling.AvailabilityFile;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
 import org.fulcrum.runtime.scheduling.FileSurvey;
+import org.fulcrum.runtime.scheduling.HomeReturns;
 import org.fulcrum.runtime.scheduling.JobHosts;
 import org.fulcrum.runtime.scheduling.JobSteering;
 import org.fulcrum.runtime.scheduling.MoveOrders;
@@ -213,7 +216,9 @@ public final class Node implements AutoCloseable {
         NodeConfig config = liveConfig.current();
         Supplier<JobRules> jobRules = () -> liveConfig.current().jobRules();
         NodeRequests requests = membership.controlPlane().requests();
-        EngineOpener.RunningEngine opened = opener.open(config, credentials, requests);
+        AwayProcesses away = new AwayProcesses(
+                config.name(), requests, () -> liveConfig.current().slurmJobsMaySpread());
+        EngineOpener.RunningEngine opened = opener.open(config, credentials, away);
         Engine engine = opened.engine();
         CpuSpeedMonitor speedMonitor = CpuSpeedMonitor.start(config);
         Optional<DecisionLog> decisionLog = Optional.empty();
@@ -235,6 +240,8 @@ public final class Node implements AutoCloseable {
             SiteDetachment siteDetachment = new SiteDetachment(inputs, moves, Node::nowMillis);
             NodeDrain nodeDrain = new NodeDrain(
                     inputs, engine, sender, new AvailabilityFile(config.stateDirectory()), membership::reportUrgently);
+            NodeSlurm slurm =
+                    new NodeSlurm(config, engine, away, inputs, new HomeReturns(moves, Node::nowMillis), nodeDrain);
             Placement placement = new Placement(inputs, engine, sender);
             FileSurvey fileSurvey = new FileSurvey(inputs, engine);
             ScriptWatch scriptWatch = new ScriptWatch(peerEstimates);
@@ -248,6 +255,7 @@ public final class Node implements AutoCloseable {
                     new DrainPreview(inputs, engine, moves),
                     new JobAdmission(config.name(), jobRules, opened.jobTickets()),
                     forbiddenNodes,
+                    slurm,
                     membership::refreshOwnReport);
             NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation, config.timeouts());
             engine.onEndedMove(archive::moveEnded);
@@ -263,6 +271,7 @@ public final class Node implements AutoCloseable {
                             jobRules,
                             opened.jobConnections(),
                             archive,
+                            slurm,
                             streamPort),
                     config.stateDirectory());
             JobSteering jobSteering = new JobSteering(inputs, jobs.forBalance(), Node::nowMillis);
@@ -287,10 +296,11 @@ public final class Node implements AutoCloseable {
                             engine,
                             new CgroupNodeProbe(speedMonitor::speed),
                             new ProcProcessProbe(),
-                            nodeDrain::availability,
+                            () -> slurm.availability(nodeDrain.availability()),
                             steering::recommendations,
                             membership.clusterState()::rows),
                     report -> {
+                        slurm.update(report);
                         siteDetachment.orderMovesHome(report);
                         fileSurvey.update(report);
                         scriptWatch.update(report);
@@ -305,7 +315,14 @@ public final class Node implements AutoCloseable {
             placement.start();
             FramedRequests.serve(opened.streamPort(), requestServer::serve);
             ClusterOperator.NodeParts shared = new ClusterOperator.NodeParts(
-                    homeRequests, engine, placement, new JobHosts(inputs), jobRules, opened.jobConnections(), jobs);
+                    homeRequests,
+                    engine,
+                    placement,
+                    new JobHosts(inputs),
+                    jobRules,
+                    opened.jobConnections(),
+                    jobs,
+                    slurm);
             // The local socket opens last. All parts that answer local callers are ready by then.
             return new Node(
                     liveConfig,
@@ -398,6 +415,7 @@ public final class Node implements AutoCloseable {
         working.ifPresent(w -> w.shared().engine().stop(ownStayForRestart.orElse(rules.ownStayAway())));
         working.ifPresent(w -> w.requestServer().close());
         working.ifPresent(w -> w.shared().jobs().close());
+        working.ifPresent(w -> w.shared().slurm().close());
         closeMetrics.run();
         working.ifPresent(w -> w.archive().close());
         membership.close();

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.Allocation;
@@ -34,11 +35,12 @@ public final class JobHosts {
      * Selects the nodes for a job.
      *
      * @param processes number of processes of the job; 0 for one process per idle processor
+     * @param isAllowed tests the names of the other nodes
      * @return number of processes per node, the best node first
      * @throws OperatorException {@code no-node} if no node accepts processes
      */
-    public Map<String, Integer> select(int processes) throws OperatorException {
-        return select(processes, Set.of());
+    public Map<String, Integer> select(int processes, Predicate<String> isAllowed) throws OperatorException {
+        return selectAmong(processes, node -> node.equals(inputs.self()) || isAllowed.test(node));
     }
 
     /**
@@ -47,18 +49,19 @@ public final class JobHosts {
      * @param excluded other nodes that have refused the job
      */
     public String selectHome(Set<String> excluded) throws OperatorException {
-        return select(1, excluded).keySet().iterator().next();
+        return select(1, node -> !excluded.contains(node)).keySet().iterator().next();
     }
 
     /** Synchronized, so that each selection counts as load for the next one. */
-    private synchronized Map<String, Integer> select(int processes, Set<String> excluded) throws OperatorException {
+    private synchronized Map<String, Integer> selectAmong(int processes, Predicate<String> isAllowed)
+            throws OperatorException {
         if (processes < 0 || processes > Allocation.MAX_PROCESSES) {
             throw new OperatorException(
                     "bad-request",
                     "a job can have at most " + Allocation.MAX_PROCESSES + " processes, not " + processes);
         }
         List<MemberTable.Row<NodeReport>> members = inputs.rows().get().stream()
-                .filter(row -> row.report().site().equals(inputs.site()) && !excluded.contains(row.name()))
+                .filter(row -> row.report().site().equals(inputs.site()) && isAllowed.test(row.name()))
                 .toList();
         NodeReport own = inputs.ownReport(members);
         NodeView here = inputs.estimates().withExpectedProcesses(NodeViews.nodeView(own));

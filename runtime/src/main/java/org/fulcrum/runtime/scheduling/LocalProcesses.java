@@ -59,7 +59,7 @@ final class LocalProcesses {
                 String stayReason = stayReason(key, home, settled, estimates);
                 long residentMillis = residentMillis(key, home.homecomings());
                 if (stayReason.isEmpty()) {
-                    stayReason = HomeStay.reason(home.homecomings(), residentMillis);
+                    stayReason = estimates.tie(key).orElse(HomeStay.reason(home.homecomings(), residentMillis));
                 }
                 processes.add(NodeViews.processView(
                         key,

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.MoveCost;
@@ -39,6 +40,7 @@ public final class PeerEstimates {
     private final SentProcesses sentProcesses = new SentProcesses();
     private final Trust trust = new Trust();
     private volatile Map<ProcessKey, Long> missingFileBytes = Map.of();
+    private volatile Function<ProcessKey, Optional<String>> ties = _ -> Optional.empty();
     private final Throughput throughput = new Throughput();
     private final Map<PossibleMove, Refusal> refused = new HashMap<>();
     private OptionalLong lastMoveEndMillis = OptionalLong.empty();
@@ -162,6 +164,16 @@ public final class PeerEstimates {
         long now = clockMillis.getAsLong();
         refused.values().removeIf(bar -> bar.untilMillis <= now);
         refused.put(move, new Refusal(why, now + durationMillis));
+    }
+
+    /** Sets the source of the reasons for which a process never leaves its home automatically. */
+    public void setTies(Function<ProcessKey, Optional<String>> source) {
+        ties = source;
+    }
+
+    /** Returns why a process never leaves its home automatically. */
+    Optional<String> tie(ProcessKey process) {
+        return ties.apply(process);
     }
 
     /** Returns why a process cannot move to any node; empty if no reason is known. */

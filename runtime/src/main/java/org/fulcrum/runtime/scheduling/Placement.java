@@ -108,7 +108,8 @@ public final class Placement implements AutoCloseable {
     }
 
     private void enqueue(ProcessKey key, boolean requested, Optional<String> launcher) {
-        if (!requested && !inputs.parameters().get().automation().placesProcesses()) {
+        if (!requested && !inputs.parameters().get().automation().placesProcesses()
+                || inputs.estimates().tie(key).isPresent()) {
             return;
         }
         if (!arrivals.offer(new PendingPlacement(key, requested, launcher, nanoClock.getAsLong()))) {

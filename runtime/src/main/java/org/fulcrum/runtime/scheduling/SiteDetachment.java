@@ -1,23 +1,14 @@
 package org.fulcrum.runtime.scheduling;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
-import org.fulcrum.runtime.api.MoveOrder;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.log.LogEvent;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves processes to their home nodes after a site has been detached. This applies to this node's processes that run at
@@ -25,28 +16,18 @@ import org.slf4j.LoggerFactory;
  * other. If both order the same move, the second order is refused, because the process is already at home. Thread-safe.
  */
 public final class SiteDetachment {
-    /** Max number of processes that move home at the same time because of a detached site. */
-    static final int MAX_IN_FLIGHT = 4;
 
-    /** Min time between two attempts to move the same process home, in milliseconds. */
-    static final long RETRY_MILLIS = 3_000;
-
-    private static final Logger LOG = LoggerFactory.getLogger(SiteDetachment.class);
     private static final String DETACHED = "goes home, because a site was detached";
     private static final String DISMISSED = "goes home, because its site is no partner of its host any more";
 
     private final BalanceInputs inputs;
-    private final MoveOrders moves;
-    private final LongSupplier clockMillis;
+    private final HomeReturns returns;
     private final Map<String, String> siteByNode = new HashMap<>();
-    private final Map<ProcessKey, Long> retryAtMillis = new HashMap<>();
-    private final Set<ProcessKey> moving = new HashSet<>();
 
     /** Creates the object for a node. */
     public SiteDetachment(BalanceInputs inputs, MoveOrders moves, LongSupplier clockMillis) {
         this.inputs = inputs;
-        this.moves = moves;
-        this.clockMillis = clockMillis;
+        returns = new HomeReturns(moves, clockMillis);
     }
 
     /**
@@ -74,7 +55,6 @@ public final class SiteDetachment {
                 sendHome(guest.key(), MoveCause.PRIORITY, DISMISSED);
             }
         }
-        forgetAbsent(own);
     }
 
     /**
@@ -87,34 +67,7 @@ public final class SiteDetachment {
     }
 
     private void sendHome(ProcessKey process, MoveCause cause, String reason) {
-        long now = clockMillis.getAsLong();
-        if (moving.size() >= MAX_IN_FLIGHT
-                || moving.contains(process)
-                || retryAtMillis.getOrDefault(process, now) > now) {
-            return;
-        }
-        moving.add(process);
-        retryAtMillis.put(process, now + RETRY_MILLIS);
-        LOG.info(LogEvent.MOVE_DECIDED, "{} {}", process, reason);
         String person = inputs.partnerSites().orderedBy();
-        MoveOrder.Motive motive = new MoveOrder.Motive(
-                cause, person.isEmpty() ? reason : Activity.reasonWithPerson(reason, person), 0, 0);
-        CompletableFuture<?> unusedEnd = moves.move(process, process.home(), MoveOrder.automatic(motive))
-                .whenComplete((result, failed) -> moveEnded(process, result, failed));
-    }
-
-    private synchronized void moveEnded(ProcessKey process, @Nullable MoveResult result, @Nullable Throwable failed) {
-        moving.remove(process);
-        if (!(result instanceof MoveResult.Moved) && !(result instanceof MoveResult.Ended)) {
-            String why = result == null ? String.valueOf(failed) : result.describe();
-            LOG.warn(LogEvent.MOVE_FAILED, "{} could not move to its home node, will try again: {}", process, why);
-        }
-    }
-
-    private void forgetAbsent(NodeReport own) {
-        Set<ProcessKey> present = new HashSet<>();
-        own.homes().forEach(home -> present.add(new ProcessKey(inputs.self(), home.pid())));
-        own.guests().forEach(guest -> present.add(guest.key()));
-        retryAtMillis.keySet().retainAll(present);
+        returns.order(process, cause, person.isEmpty() ? reason : Activity.reasonWithPerson(reason, person));
     }
 }

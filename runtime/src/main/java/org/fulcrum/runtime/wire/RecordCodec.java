@@ -13,8 +13,8 @@ import org.fulcrum.postal.codec.FrameWriter;
 
 /**
  * Converts public records to bytes, field by field. Each record has its length in front, so a reader skips fields that
- * a later release has appended. Enums, and the kinds of a sealed interface, are written by name. The reader creates
- * only the declared types. Thread-safe.
+ * a later release has appended. An appended text is empty in older records. Enums, and the kinds of a sealed interface,
+ * are written by name. The reader creates only the declared types. Thread-safe.
  */
 public final class RecordCodec {
     private static final int MAX_BYTES = ImageCodec.MAX_BYTES;
@@ -113,7 +113,9 @@ public final class RecordCodec {
         Object[] values = new Object[fields.size()];
         Class<?>[] types = new Class<?>[fields.size()];
         for (int i = 0; i < values.length; i++) {
-            values[i] = read(content, fields.get(i).getGenericType());
+            boolean isAppendedText =
+                    i > 0 && content.remaining() == 0 && fields.get(i).getType() == String.class;
+            values[i] = isAppendedText ? "" : read(content, fields.get(i).getGenericType());
             types[i] = fields.get(i).getType();
         }
         return type.getConstructor(types).newInstance(values);

@@ -24,9 +24,9 @@ class JobVerbsTest {
             cluster.awaitAllSeeEachOther("n1", "n2");
             ScriptedJobMoves moves = cluster.jobMoves("n1");
             moves.open.add(new JobMoves.OpenMove(
-                    new Job("j-a", "", "sh", 0, "root", 0, 2, 77, 1, 76), "n3", Optional.of("n3 is silent")));
-            JobMoves.OpenMove moving =
-                    new JobMoves.OpenMove(new Job("j-b", "", "sh", 0, "root", 0, 2, 79, 1, 78), "n3", Optional.empty());
+                    new Job("j-a", "", "sh", 0, "root", 0, 2, 77, 1, 76, ""), "n3", Optional.of("n3 is silent")));
+            JobMoves.OpenMove moving = new JobMoves.OpenMove(
+                    new Job("j-b", "", "sh", 0, "root", 0, 2, 79, 1, 78, ""), "n3", Optional.empty());
             moves.open.add(moving);
 
             SmallCluster.Said drain = cluster.verb("n2", "drain", "n1", "--jobs", "--wait", "--deadline", "1s");

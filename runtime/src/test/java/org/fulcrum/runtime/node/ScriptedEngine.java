@@ -24,6 +24,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.balance.MoveLimits;
+import org.fulcrum.runtime.guest.GuestRestraint;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
@@ -280,6 +281,9 @@ public final class ScriptedEngine implements Engine {
     public long lostProcesses() {
         return 0;
     }
+
+    @Override
+    public void restrain(ProcessKey guest, GuestRestraint restraint) {}
 
     @Override
     public int arrivingGuests() {

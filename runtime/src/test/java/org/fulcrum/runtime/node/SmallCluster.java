@@ -121,7 +121,8 @@ public final class SmallCluster implements AutoCloseable {
                         Map.of(Role.ADMIN, List.of(System.getProperty("user.name"))),
                         Optional.empty()),
                 Optional.empty(),
-                OutageTimeouts.DEFAULT);
+                OutageTimeouts.DEFAULT,
+                false);
         Node node = Node.start(
                 new LiveConfig(directory.resolve(name + ".properties"), Map.of(), config),
                 config.credentials(),

@@ -25,12 +25,18 @@ public record NodeNeed(Kind kind, String subject, String text) {
     /** The text of a job that is leaving. */
     public static final String MOVING = "is moving";
 
+    /** The text of a drained node that Slurm has not drained yet. */
+    public static final String SLURM_OPEN = "Slurm may still start jobs on this node";
+
     /** The only need of a node that has just begun a drain of its jobs. */
     public static final NodeNeed UNCHECKED = new NodeNeed(Kind.JOB, "", "the jobs have not been checked yet");
 
     /** Returns whether a result of {@link #describe} stands for a need that ends without help. */
     public static boolean isUnderWay(String line) {
-        return line.endsWith(": " + WAITING) || line.endsWith(": " + MOVING) || line.equals(UNCHECKED.text);
+        return line.endsWith(": " + WAITING)
+                || line.endsWith(": " + MOVING)
+                || line.equals(UNCHECKED.text)
+                || line.equals(SLURM_OPEN);
     }
 
     /** Returns the need as one line for people. */

@@ -33,7 +33,9 @@ public record JobRequest(
         /** Lists the jobs as a console needs them. */
         OVERVIEW,
         /** Frees the job that {@code text} names from the streams of a drained node. */
-        FREE;
+        FREE,
+        /** Sends a host the limits of a Slurm job, as JSON in {@code text}. The answer has the usage of its guests. */
+        SLURM_LIMITS;
 
         /** Returns whether the answer may take longer than the timeout of a question. */
         public boolean isSlow() {

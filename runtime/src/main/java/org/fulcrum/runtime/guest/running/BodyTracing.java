@@ -59,6 +59,10 @@ public final class BodyTracing implements Tracer.Watcher {
     /** Threads that {@link #interruptRunning} has interrupted, and that have not stopped yet. */
     private final Set<Integer> delayed = new HashSet<>();
 
+    /** The threads that stay stopped while the body is suspended, each with the signal that it will then receive. */
+    private final Map<Integer, Integer> suspendedThreads = new HashMap<>();
+
+    private boolean suspended;
     private boolean stopping;
     private @Nullable CompletableFuture<Boolean> allStopped;
 
@@ -122,6 +126,7 @@ public final class BodyTracing implements Tracer.Watcher {
      * ended.
      */
     public void stop(CompletableFuture<Boolean> done) {
+        setSuspended(false);
         stopping = true;
         allStopped = done;
         untakenCalls.stash();
@@ -146,6 +151,18 @@ public final class BodyTracing implements Tracer.Watcher {
             }
         });
         return List.copyOf(machines.keySet());
+    }
+
+    /** Keeps all threads stopped, or lets them continue. The program gets no signal. A move ends the suspension. */
+    public void setSuspended(boolean wanted) {
+        if (wanted && !suspended && !stopping) {
+            suspended = true;
+            List<Integer> unusedThreads = interruptRunning(_ -> true);
+        } else if (!wanted && suspended) {
+            suspended = false;
+            suspendedThreads.forEach(this::resume);
+            suspendedThreads.clear();
+        }
     }
 
     /** Of the calls that run on this node, only rt_sigtimedwait(2) ends with EINTR when its thread stops. */
@@ -227,6 +244,7 @@ public final class BodyTracing implements Tracer.Watcher {
 
     private void threadEnded(WaitStatus status) {
         machines.remove(status.tid());
+        suspendedThreads.remove(status.tid());
         int homeTid = process.homeTid(status.tid());
         if (homeTid != 0) {
             process.remove(homeTid);
@@ -324,6 +342,10 @@ public final class BodyTracing implements Tracer.Watcher {
     }
 
     private void resume(int hostTid, int signal) {
+        if (suspended) {
+            suspendedThreads.put(hostTid, signal);
+            return;
+        }
         pendingCalls.stopped(hostTid);
         ptrace.resume(hostTid, signal);
     }

@@ -41,7 +41,8 @@ public final class ProcessorMasks {
         return image.mapThreads(t -> withMask(t, byTid.getOrDefault(t.tid(), new byte[0])));
     }
 
-    private static ThreadImage withMask(ThreadImage t, byte[] mask) {
+    /** Returns a thread with another mask. An empty mask means no restriction. */
+    public static ThreadImage withMask(ThreadImage t, byte[] mask) {
         return t.withScheduling(new ThreadScheduling(
                 t.scheduling().attributes(), mask, t.scheduling().timerSlackNanos()));
     }

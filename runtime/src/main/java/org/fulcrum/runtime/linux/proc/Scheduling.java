@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Kernel;
@@ -132,6 +133,13 @@ public final class Scheduling {
             }
             Niceness.set(tid, Math.max(0, Niceness.of(tid)));
         }
+    }
+
+    /** Binds all threads of a process to processors. */
+    public static void confine(int pid, BitSet processors) {
+        NativeMemory memory = new NativeMemory(PROCESSORS_BYTES);
+        memory.put(0, Arrays.copyOf(processors.toByteArray(), PROCESSORS_BYTES), 0, PROCESSORS_BYTES);
+        ProcFs.threads(pid).forEach(tid -> Kernel.call(Nr.SCHED_SETAFFINITY, tid, PROCESSORS_BYTES, memory.address()));
     }
 
     /** Binds the calling thread, which must be a platform thread, to one processor. Returns whether that succeeded. */

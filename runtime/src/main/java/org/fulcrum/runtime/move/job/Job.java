@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.move.job;
 
+import java.util.Objects;
+
 /**
  * A job on its present home node. Records of moves store these fields in this order.
  *
@@ -11,6 +13,7 @@ package org.fulcrum.runtime.move.job;
  * @param firstPid pid of the first process, as this node sees it
  * @param firstStartTicks start of that process on this node, in clock ticks since boot
  * @param keeperPid pid of the job's keeper on this node; 0 at the first home
+ * @param slurmId id of the Slurm job in whose control groups the job has started; empty for other jobs
  */
 public record Job(
         String id,
@@ -22,10 +25,29 @@ public record Job(
         long epoch,
         int firstPid,
         long firstStartTicks,
-        int keeperPid) {
+        int keeperPid,
+        String slurmId) {
+    /** The prefix of a job that is named by its id in Slurm. */
+    public static final String SLURM_PREFIX = "slurm/";
+
+    /** Entries of earlier runtimes lack the last field. */
+    public Job {
+        slurmId = Objects.requireNonNullElse(slurmId, "");
+    }
+
+    /** Returns whether the job has started in a job of Slurm. */
+    public boolean isOfSlurm() {
+        return !slurmId.isEmpty();
+    }
+
+    /** Returns the id for messages, such as {@code j-abc} or {@code j-abc (slurm/12)}. */
+    public String label() {
+        return isOfSlurm() ? id + " (" + SLURM_PREFIX + slurmId + ")" : id;
+    }
+
     /** Returns this job as its next home sees it. */
     Job atNewHome(int pid, long startTicks, int keeper) {
-        return new Job(id, name, command, uid, user, startedMillis, epoch + 1, pid, startTicks, keeper);
+        return new Job(id, name, command, uid, user, startedMillis, epoch + 1, pid, startTicks, keeper, slurmId);
     }
 
     /** Returns the name of the file that receives the output after {@code --nohup}. */

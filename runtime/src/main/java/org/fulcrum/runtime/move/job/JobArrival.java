@@ -7,6 +7,7 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.proc.ProcessorMasks;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CapturedProcess;
@@ -47,6 +49,8 @@ import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.precopy.PrecopyReceiver;
+import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -72,6 +76,7 @@ final class JobArrival implements AutoCloseable {
     private @Nullable Handover handover;
     private @Nullable EarlyProcesses early;
     private @Nullable PrecopyReceiver precopy;
+    private List<Path> keeperGroups = List.of();
 
     JobArrival(JobContext context, Handovers handovers, MoveRecords records, JobLink link, JobMessage.Offer offer) {
         this.context = context;
@@ -137,7 +142,25 @@ final class JobArrival implements AutoCloseable {
         return agent;
     }
 
+    /** The kernel charges memory to the group that a process has when it gets the memory. So this must come first. */
+    private void enterAllocation() throws IOException {
+        BatchProxy proxy = context.home().awaitProxy(offer.job());
+        keeperGroups = JobGroups.groupsOf(root().localPid());
+        proxy.admit(root().localPid());
+        proxy.shareProcessors(root().localPid());
+    }
+
+    /** The numbers of the processors in the new allocation differ, so each thread gets all of them. */
+    private CapturedProcess forThisNode(CapturedProcess sent) {
+        return offer.job().isOfSlurm()
+                ? sent.with(sent.image().mapThreads(thread -> ProcessorMasks.withMask(thread, new byte[0])))
+                : sent;
+    }
+
     private void begin(JobMessage.Begin begin) throws IOException {
+        if (offer.job().isOfSlurm()) {
+            enterAllocation();
+        }
         handover = handovers.begin(new MoveRecord(
                 begin.moveId(),
                 JobHandover.BUILDING,
@@ -245,6 +268,7 @@ final class JobArrival implements AutoCloseable {
                     path.get(0, (int) path.size()),
                     O_WRONLY | O_CREAT | O_CLOEXEC,
                     0600));
+            JobGroups.move(keeper.pid(), keeperGroups); // the keeper must store the status of a job that Slurm kills
             // The record comes first, so that no keeper outlives the runtime without one.
             begun.succeed(
                     offer.job().atNewHome(first.pid(), first.startTicks(), keeper.pid()),
@@ -293,8 +317,8 @@ final class JobArrival implements AutoCloseable {
                 .socket();
         try (MemberWorkers completion = new MemberWorkers(1)) {
             for (JobImage.Member member : build.image().members()) {
-                CapturedProcess captured = ImageCodec.capturedProcess(new FrameReader(
-                        link.receive(JobMessage.MemberImage.class).captured()));
+                CapturedProcess captured = forThisNode(ImageCodec.capturedProcess(new FrameReader(
+                        link.receive(JobMessage.MemberImage.class).captured())));
                 NewMember process = new NewMember(family, member, offer.user(), files, captured, vdso);
                 ProcessId id = ProcessId.of(process.localPid());
                 try {

@@ -230,7 +230,9 @@ final class JobExamination implements AutoCloseable {
                 containers.add(new ContainerFiles(root, agent.user(), found));
                 containers.getLast().list();
             }
-            NodeTies.checkControlGroups(root, members, inventory.findings());
+            if (!job.isOfSlurm()) { // the new allocation has the same limits
+                NodeTies.checkControlGroups(root, members, inventory.findings());
+            }
             long sinceMillis = job.keeperPid() == 0 ? job.startedMillis() - START_TOLERANCE_MILLIS : 0;
             SystemVObjects systemV = new SystemVObjects(agent, inventory, members, sinceMillis);
             ScratchListing scratch = new ScratchListing(agent, inventory.files(), sinceMillis);

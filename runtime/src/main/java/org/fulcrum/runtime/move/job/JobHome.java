@@ -1,9 +1,11 @@
 package org.fulcrum.runtime.move.job;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.slurm.BatchProxy;
 
 /** The node, as moves of jobs see it. Implementations are thread-safe. */
 public interface JobHome {
@@ -18,6 +20,9 @@ public interface JobHome {
 
     /** Returns why this node does not accept a job: its availability, {@code run.accept}, or the job's user. */
     Optional<String> refusal(Job job);
+
+    /** Returns the proxy that waits for a job of Slurm on this node. Waits up to 20 s for its start. */
+    BatchProxy awaitProxy(Job job) throws IOException;
 
     /** Returns the directories of which a job gets private versions, unless both nodes share them. */
     List<String> scratchDirectories();

@@ -4,18 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveCause;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.api.Verdict;
 
 /** Moves whole jobs from and to this node. Thread-safe. */
-public interface JobMoves {
+public interface JobMoves extends JobTransport {
     /**
      * Options of a move.
      *
@@ -36,17 +32,6 @@ public interface JobMoves {
 
     /** Continues the moves of earlier runtimes, and accepts jobs from now on. Must be called once, before any move. */
     void start(JobHome home);
-
-    /** Returns whether a job could move, without stopping it. Without a node, files count as shared. */
-    Verdict explain(Job job, Optional<String> node, Options options);
-
-    /**
-     * Gives a job a new home, and waits for the result. Members that are away come home first.
-     *
-     * @param warnings receives the warnings about a job that has moved
-     * @throws OperatorException {@code in-doubt} if the job stays frozen until the target answers
-     */
-    MoveResult move(Job job, String node, Options options, Consumer<Reason> warnings) throws OperatorException;
 
     /** Runs a short action if a job is moving but not frozen yet. The freeze waits for the action. */
     <T> Optional<T> beforeFreeze(Job job, Supplier<T> action);

@@ -71,6 +71,9 @@ record MoveOutcome(JobContext context, MoveRecords records, MoveRecord record, F
             others.forEach(process -> process.signal(SIGKILL));
             startStub();
             others.forEach(process -> process.awaitEnd(EXIT_TIMEOUT_MILLIS));
+        } else if (record.job().keeperPid() == 0) {
+            processes.forEach(process -> process.signal(SIGKILL));
+            processes.forEach(process -> process.awaitEnd(EXIT_TIMEOUT_MILLIS));
         } else {
             dropKeeper(records.arrivalOf(record.job()));
         }

@@ -51,9 +51,12 @@ public record MoveRecord(
         return new ProcessId(job.firstPid(), job.firstStartTicks());
     }
 
-    /** Returns whether the job's first process on this node has become a stub, which may have ended since. */
+    /**
+     * Returns whether the job's first process on this node has become a stub, which may have ended since. A job of
+     * Slurm has a proxy instead.
+     */
     boolean hasStub() {
-        return state == JobHandover.LEFT && job.keeperPid() == 0;
+        return state == JobHandover.LEFT && job.keeperPid() == 0 && !job.isOfSlurm();
     }
 
     /** Returns the directories that this node has created for the job, by the paths that the job sees. */

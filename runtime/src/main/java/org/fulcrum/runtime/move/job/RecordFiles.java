@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A directory with one file per record. The first byte of a file is the version of its format. */
-record RecordFiles<T>(Path directory, String suffix, Class<T> type, int version) {
+public record RecordFiles<T>(Path directory, String suffix, Class<T> type, int version) {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFiles.class);
 
     /** An unreadable record is logged and skipped. */
-    List<T> readAll() throws IOException {
+    public List<T> readAll() throws IOException {
         List<T> records = new ArrayList<>();
         if (Files.isDirectory(directory)) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + suffix)) {
@@ -51,7 +51,7 @@ record RecordFiles<T>(Path directory, String suffix, Class<T> type, int version)
     }
 
     /** Returns when the record is on the disk. Only one thread at a time may store a record of one name. */
-    void store(String name, T record) throws IOException {
+    public void store(String name, T record) throws IOException {
         if (!Files.exists(directory)) {
             createPrivate(directory);
             DurableFiles.force(directory.resolve(".."));
@@ -68,7 +68,8 @@ record RecordFiles<T>(Path directory, String suffix, Class<T> type, int version)
         return directory.resolve(name + suffix);
     }
 
-    void delete(String name) throws IOException {
+    /** Removes a record if it exists. */
+    public void delete(String name) throws IOException {
         Files.deleteIfExists(fileOf(name));
     }
 }

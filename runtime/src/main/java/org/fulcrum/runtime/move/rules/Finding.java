@@ -126,6 +126,11 @@ public enum Finding {
             "other-release",
             "the releases of the home node and the target node cannot exchange programs",
             "upgrade the older node; `fulcrum nodes` shows mixed releases"),
+    /** The move would break a rule of Slurm. */
+    SLURM(
+            "slurm",
+            "Slurm needs the target node, or the target node is outside the allocation of the process's job",
+            "choose another node; see docs/slurm.md"),
     /** Nodes do not move the process automatically, because a person moved it recently. */
     HELD("held", "a person moved the process recently", "move the process yourself, or wait"),
     /** The process already runs on the node that the order names. */
@@ -141,6 +146,7 @@ public enum Finding {
             UNWELCOME,
             FOREIGN,
             OTHER_RELEASE,
+            SLURM,
             THERE_ALREADY);
 
     private final String code;

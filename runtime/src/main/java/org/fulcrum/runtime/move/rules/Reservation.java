@@ -62,9 +62,14 @@ public final class Reservation {
             reasons = List.copyOf(reasons);
         }
 
+        /** Returns a refusal for one reason. */
+        public static Reply refusal(Reason blocker) {
+            return new Reply(List.of(blocker), "", 0, "");
+        }
+
         /** Returns the refusal of a move between two nodes whose releases do not fit. */
         public static Reply otherRelease(String text) {
-            return new Reply(List.of(Finding.OTHER_RELEASE.blocker(text)), "", 0, "");
+            return refusal(Finding.OTHER_RELEASE.blocker(text));
         }
 
         /** Returns true if the target node accepts the process. */

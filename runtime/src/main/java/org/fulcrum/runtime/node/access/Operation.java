@@ -72,6 +72,7 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
         String nohup = request.nohup() ? " --nohup" : "";
         return switch (request.kind()) {
             case FREE -> on(Action.DRAIN, node, "free " + request.text());
+            case SLURM_LIMITS -> on(Action.NODE_REQUEST, node, "limits of " + job);
             case LIST, IDENTIFY, OVERVIEW -> on(Action.VIEW, node, "jobs");
             case EXPLAIN -> on(Action.EXPLAIN, node, request.pid(), job);
             case MIGRATE -> on(Action.MIGRATE, node, request.pid(), job + " to " + request.text() + nohup);

@@ -94,7 +94,7 @@ final class OwnEvents {
         StoredProgram first = job.firstPid() > 0
                 ? new StoredProgram(self, job.firstPid(), job.uid(), job.user(), job.command())
                 : null;
-        sink.accept(event(nowMillis, change.kind(), self, change.result(), "job " + job.id() + " " + change.detail())
+        sink.accept(event(nowMillis, change.kind(), self, change.result(), "job " + job.label() + " " + change.detail())
                 .about(first, change.to())
                 .orderedBy(change.askedBy(), change.automatic(), change.reason()));
     }

@@ -67,6 +67,7 @@ public final class ConfigFile {
             "site.public",
             "site.gateways",
             "site.port",
+            "slurm.moves",
             "stop.guests",
             "stop.own",
             "timeout.peer",
@@ -181,7 +182,9 @@ public final class ConfigFile {
                 metrics(address),
                 new OutageTimeouts(
                         seconds("timeout.peer", OutageTimeouts.DEFAULT.peer()),
-                        seconds("timeout.reconnect", OutageTimeouts.DEFAULT.reconnect())));
+                        seconds("timeout.reconnect", OutageTimeouts.DEFAULT.reconnect())),
+                matching("slurm.moves", "allocation", "allocation|site", "allocation or site")
+                        .equals("site"));
     }
 
     private Duration seconds(String key, Duration defaultValue) throws ConfigException {

@@ -25,6 +25,7 @@ public final class LiveConfig {
             "run.home",
             "run.accept",
             "run.scratch",
+            "slurm.moves",
             "stop.guests",
             "stop.own",
             "automation",

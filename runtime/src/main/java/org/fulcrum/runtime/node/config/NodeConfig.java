@@ -57,6 +57,8 @@ import org.fulcrum.runtime.security.SecuritySettings;
  * @param security keys, roles and the audit log
  * @param metrics {@code metrics.address} and {@code metrics.port}: where Prometheus reads the metrics; default: nowhere
  * @param timeouts {@code timeout.peer} and {@code timeout.reconnect}: when an outage ends programs
+ * @param slurmJobsMaySpread {@code slurm.moves}: whether processes of Slurm jobs may leave their allocation
+ *     automatically; default: no
  */
 public record NodeConfig(
         String name,
@@ -81,7 +83,8 @@ public record NodeConfig(
         JobRules jobRules,
         SecuritySettings security,
         Optional<InetSocketAddress> metrics,
-        OutageTimeouts timeouts) {
+        OutageTimeouts timeouts,
+        boolean slurmJobsMaySpread) {
     /**
      * Decides where processes continue when the node stops normally.
      *

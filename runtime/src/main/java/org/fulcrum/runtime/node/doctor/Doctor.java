@@ -53,6 +53,7 @@ public final class Doctor {
                 ProcessHandle.current().pid());
         new RightsCheck(Path.of("/proc/sys"), results).run(pid);
         new MemoryCheck(results).run(pid, status.isPresent());
+        config.filter(valid -> !valid.observer()).ifPresent(valid -> new SlurmCheck(valid.name(), results).run());
         config.ifPresent(valid -> checkNode(valid, status));
     }
 

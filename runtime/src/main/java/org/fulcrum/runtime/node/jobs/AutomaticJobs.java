@@ -18,7 +18,7 @@ record AutomaticJobs(String self, JobMover mover) implements JobSteering.Jobs {
     @Override
     public List<JobSteering.Candidate> candidates(JobAutomation automation) {
         List<Job> jobs = mover.registry().running().stream()
-                .filter(job -> automation.allows(JobStarts.hasBestHome(job)))
+                .filter(job -> !job.isOfSlurm() && automation.allows(JobStarts.hasBestHome(job)))
                 .toList();
         Map<String, Set<Integer>> members = mover.registry().members(jobs);
         return jobs.stream()

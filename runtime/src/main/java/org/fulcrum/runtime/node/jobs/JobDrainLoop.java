@@ -12,6 +12,7 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.node.slurm.Requeues;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.security.Caller;
@@ -34,11 +35,12 @@ final class JobDrainLoop implements AutoCloseable {
     private volatile List<NodeNeed> needs = UNCHECKED;
     private volatile boolean closed;
 
-    JobDrainLoop(String self, NodeDrain nodeDrain, JobMover mover, Engine engine, CallerTies callers) {
+    JobDrainLoop(
+            String self, NodeDrain nodeDrain, JobMover mover, Engine engine, CallerTies callers, Requeues requeues) {
         this.self = self;
         this.nodeDrain = nodeDrain;
         drain = new JobDrain(mover, this::startMove, () -> System.nanoTime() / 1_000_000);
-        check = new SwitchOffCheck(mover.registry(), mover.moves(), drain, engine, callers);
+        check = new SwitchOffCheck(mover.registry(), mover.moves(), drain, engine, callers, requeues);
     }
 
     void start() {

@@ -56,7 +56,7 @@ public final class JobEvents {
         long now = System.nanoTime();
         failedAtNanos.values().removeIf(at -> now - at > REPEAT_NANOS);
         if (result == ClusterEvent.Result.DONE) {
-            LOG.info(LogEvent.JOB_MOVED, "job {} {}", order.job().id(), end.text());
+            LOG.info(LogEvent.JOB_MOVED, "job {} {}", order.job().label(), end.text());
         } else if (order.origin() != JobMover.Origin.PERSON
                 && failedAtNanos.putIfAbsent(order.job().id() + " " + end.outcome(), now) != null) {
             return;
@@ -64,7 +64,7 @@ public final class JobEvents {
             LOG.warn(
                     LogEvent.JOB_MOVE_FAILED,
                     "move of job {} to {}: {}",
-                    order.job().id(),
+                    order.job().label(),
                     end.target(),
                     end.text());
         }
@@ -81,7 +81,7 @@ public final class JobEvents {
 
     synchronized void lost(Job job) {
         losses++;
-        LOG.error(LogEvent.JOB_LOST, "job {} of {} has died with its machine or its keeper", job.id(), job.user());
+        LOG.error(LogEvent.JOB_LOST, "job {} of {} has died with its machine or its keeper", job.label(), job.user());
         archive.accept(new JobEvent(
                 job,
                 ClusterEvent.Kind.LOSS,

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.linux.proc.CommandLine;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -16,14 +17,21 @@ import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.node.slurm.AwayUsage;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the jobs that this node knows. Thread-safe.
  *
  * @param managed returns the managed processes of this node
+ * @param usageAway returns the usage of a Slurm job on hosts
  */
-record JobListing(String self, JobRegistry registry, JobMoves moves, Supplier<List<ProcessStatus>> managed) {
+record JobListing(
+        String self,
+        JobRegistry registry,
+        JobMoves moves,
+        Supplier<List<ProcessStatus>> managed,
+        Function<String, AwayUsage> usageAway) {
     /** Returns the jobs that a reader may see: the job with this id, or all jobs if the id is empty. */
     List<JobRow> rows(String id, Visibility view) {
         // An arriving job gets its entry before its move ends. So the moves are read first.
@@ -85,7 +93,8 @@ record JobListing(String self, JobRegistry registry, JobMoves moves, Supplier<Li
                 null,
                 null,
                 doubt.orElse(""),
-                scratch(job));
+                scratch(job),
+                slurm(job));
     }
 
     private JobRow closed(JobEntry entry, Visibility view) {
@@ -107,7 +116,8 @@ record JobListing(String self, JobRegistry registry, JobMoves moves, Supplier<Li
                     null,
                     null,
                     "its home " + entry.successor() + " does not answer",
-                    List.of());
+                    List.of(),
+                    slurm(job));
         }
         Integer raw = entry.waitStatus();
         String detail = switch (entry.stage()) {
@@ -130,12 +140,17 @@ record JobListing(String self, JobRegistry registry, JobMoves moves, Supplier<Li
                 time(entry.changedMillis()),
                 raw == null ? null : shellStatus(raw),
                 detail,
-                scratch(job));
+                scratch(job),
+                slurm(job));
     }
 
     /** A name can reveal as much as an argument. */
     private static String name(Job job, Visibility view) {
         return view.reader().seesArgumentsOf(job.uid()) ? job.name() : "";
+    }
+
+    private JobRow.@Nullable Slurm slurm(Job job) {
+        return job.isOfSlurm() ? new JobRow.Slurm(job.slurmId(), usageAway.apply(job.slurmId())) : null;
     }
 
     private List<String> scratch(Job job) {

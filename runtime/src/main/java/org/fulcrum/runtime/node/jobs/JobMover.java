@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -14,15 +15,22 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.move.job.JobTransport;
 import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Reservation;
 
 /**
  * Moves jobs of this node to a named node or to the best node. Thread-safe.
  *
+ * @param transport examines and moves the jobs, also those of Slurm
  * @param listener receives the end of each order
  */
-record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consumer<EndedOrder> listener) {
+record JobMover(
+        JobRegistry registry,
+        JobMoves moves,
+        JobTransport transport,
+        JobTargets targets,
+        Consumer<EndedOrder> listener) {
     static final String BEST = "best";
 
     private static final int MAX_TARGETS = 8;
@@ -51,20 +59,30 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
     Preview explainBest(Job job, JobMoves.Options options, JobTargets choice) {
         JobSize size = JobSize.of(job, registry.members(job));
         Preview preview = new Preview("", Verdict.of(List.of(NO_NODE), size.bytes(), 0));
+        Predicate<String> possible;
+        try {
+            possible = transport.possibleHomes(job);
+        } catch (OperatorException none) {
+            return new Preview("", Verdict.of(List.of(blocker(none)), size.bytes(), 0));
+        }
         Set<String> tried = new HashSet<>();
         do {
-            Optional<String> target = choice.choose(job.id(), size, tried);
+            Optional<String> target = choice.choose(job.id(), size, possible.and(node -> !tried.contains(node)));
             if (target.isEmpty()) {
                 break;
             }
             tried.add(target.get());
-            preview = new Preview(target.get(), moves.explain(job, target, options));
+            preview = new Preview(target.get(), transport.explain(job, target, options));
             if (preview.verdict.possible()) {
                 break;
             }
             choice.cancel(job.id());
         } while (tried.size() < MAX_TARGETS && dependOnTarget(preview.verdict.reasons()));
         return preview;
+    }
+
+    private static Reason blocker(OperatorException obstacle) {
+        return Reason.blocker(obstacle.code(), Failures.describe(obstacle));
     }
 
     MoveResult move(Order order) throws OperatorException {
@@ -81,7 +99,7 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
         try {
             MoveResult result = order.to.equals(BEST)
                     ? moveToBest(order, tried, warnings)
-                    : moves.move(order.job, order.to, order.options, warnings);
+                    : transport.move(order.job, order.to, order.options, warnings);
             listener.accept(new EndedOrder(
                     order, tried.isEmpty() ? order.to : tried.getLast(), JobEvents.outcome(result), result.describe()));
             return result;
@@ -99,14 +117,20 @@ record JobMover(JobRegistry registry, JobMoves moves, JobTargets targets, Consum
 
     private MoveResult moveToBest(Order order, List<String> tried, Consumer<Reason> warnings) throws OperatorException {
         JobSize size = JobSize.of(order.job, registry.members(order.job));
+        Predicate<String> possible;
+        try {
+            possible = transport.possibleHomes(order.job);
+        } catch (OperatorException none) {
+            return new MoveResult.Refused(List.of(blocker(none)));
+        }
         MoveResult result = new MoveResult.Refused(List.of(NO_NODE));
         do {
-            Optional<String> target = targets.choose(order.job.id(), size, Set.copyOf(tried));
+            Optional<String> target = targets.choose(order.job.id(), size, possible.and(node -> !tried.contains(node)));
             if (target.isEmpty()) {
                 break;
             }
             tried.add(target.get());
-            result = moves.move(order.job, target.get(), order.options, warnings);
+            result = transport.move(order.job, target.get(), order.options, warnings);
             if (!result.succeeded()) {
                 targets.cancel(order.job.id());
             }

@@ -24,10 +24,10 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
     Verdict explain(JobRequest request, Caller caller) throws OperatorException {
         Job job = controlledJob(request, caller);
         if (request.text().isEmpty()) {
-            return moves.explain(job, Optional.empty(), options(request));
+            return mover.transport().explain(job, Optional.empty(), options(request));
         }
         if (!target(request).equals(JobMover.BEST)) {
-            return moves.explain(job, Optional.of(request.text()), options(request));
+            return mover.transport().explain(job, Optional.of(request.text()), options(request));
         }
         JobMover.Preview best =
                 mover.explainBest(job, options(request), mover.targets().preview());

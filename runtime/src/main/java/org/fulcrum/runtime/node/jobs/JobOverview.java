@@ -16,6 +16,7 @@ import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.move.job.JobTransport;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.node.membership.Visibility;
@@ -30,10 +31,12 @@ final class JobOverview {
             new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.LOAD);
 
     private final JobListing listing;
+    private final JobTransport transport;
     private final Ranks ranks = new Ranks();
     private final KnownObstacles obstacles = new KnownObstacles();
 
-    JobOverview(JobListing listing) {
+    JobOverview(JobListing listing, JobTransport transport) {
+        this.transport = transport;
         this.listing = listing;
     }
 
@@ -74,9 +77,7 @@ final class JobOverview {
                 .running()
                 .forEach(job -> all.put(
                         job.id(),
-                        () -> listing.moves()
-                                .explain(job, Optional.empty(), QUICK)
-                                .reasons()));
+                        () -> transport.explain(job, Optional.empty(), QUICK).reasons()));
         atHome.forEach(process -> all.put(
                 process.key().toString(),
                 () -> Preflight.examine(process.key().pid())
@@ -94,7 +95,7 @@ final class JobOverview {
     private JobSnapshot snapshot(JobRow row, Visibility view) {
         return new JobSnapshot(
                 new JobKey(row.id(), row.home(), row.pid()),
-                row.name(),
+                row.title(),
                 row.state(),
                 row.user(),
                 row.command(),

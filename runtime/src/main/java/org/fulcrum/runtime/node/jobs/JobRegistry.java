@@ -23,6 +23,8 @@ import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.fulcrum.runtime.node.slurm.LocalJobs;
+import org.fulcrum.runtime.slurm.JobGroups;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,6 +108,7 @@ final class JobRegistry implements AutoCloseable {
                             + " a moved job or a job of another user; adopt its children instead");
         }
         long ageMillis = Clocks.now().boot() / 1_000_000 - startTicks * 1000 / ProcFs.TICKS_PER_SECOND;
+        String slurmId = JobGroups.of(pid).map(JobGroups::id).orElse("");
         return add(
                 new Job(
                         newId(),
@@ -117,7 +120,8 @@ final class JobRegistry implements AutoCloseable {
                         1,
                         pid,
                         startTicks,
-                        0),
+                        0,
+                        slurmId),
                 inner);
     }
 
@@ -163,7 +167,7 @@ final class JobRegistry implements AutoCloseable {
         }
         watch(job);
         Thread.startVirtualThread(table::sync); // the job is still frozen, and must not wait for the disk
-        LOG.info(LogEvent.JOB_ARRIVED, "job {} of {} now has its home on this node", job.id(), job.user());
+        LOG.info(LogEvent.JOB_ARRIVED, "job {} of {} now has its home on this node", job.label(), job.user());
     }
 
     void left(Job job, String newHome) {
@@ -307,6 +311,16 @@ final class JobRegistry implements AutoCloseable {
 
     Optional<JobEntry> entry(String id) {
         return table.get(id);
+    }
+
+    LocalJobs.Fate fateOf(Job job) {
+        Optional<JobEntry> entry = entry(job.id());
+        if (entry.filter(found ->
+                        found.stage() == JobEntry.Stage.LEFT || found.job().epoch() > job.epoch())
+                .isPresent()) {
+            return LocalJobs.Fate.HAS_LEFT;
+        }
+        return entry.filter(JobEntry::isRunning).isPresent() ? LocalJobs.Fate.RUNS_HERE : LocalJobs.Fate.HAS_ENDED;
     }
 
     /** Reserves a job for one move or signal. Returns false if the job is reserved already, or no longer runs here. */

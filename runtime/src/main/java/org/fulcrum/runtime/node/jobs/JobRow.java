@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.node.jobs;
 
 import java.util.List;
+import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.node.slurm.AwayUsage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param pid the first process on the home node, or 0
  * @param status exit status as a shell reports it, if the job has ended and its status is known
  * @param detail explains the state; may be empty
+ * @param slurm null if the job has not started in a job of Slurm
  */
 public record JobRow(
         String id,
@@ -27,7 +30,8 @@ public record JobRow(
         @Nullable String ended,
         @Nullable Integer status,
         String detail,
-        List<String> scratchDirectories) {
+        List<String> scratchDirectories,
+        @Nullable Slurm slurm) {
     public static final String RUNNING = "running";
     public static final String MOVING = "moving";
     public static final String IN_DOUBT = "in-doubt";
@@ -42,4 +46,12 @@ public record JobRow(
      * @param node the node on which the process runs
      */
     public record Member(int pid, int parent, String node, String command) {}
+
+    /** The Slurm job of a job, and what its processes have used on hosts. */
+    public record Slurm(String id, AwayUsage away) {}
+
+    /** Returns the name for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */
+    public String title() {
+        return slurm == null ? name : (Job.SLURM_PREFIX + slurm.id + " " + name).strip();
+    }
 }

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.linux.proc.CommandLine;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.slurm.JobGroups;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +54,7 @@ public final class JobStarts {
                     : program(new String(ProcFs.bytes(pid, "cmdline"), StandardCharsets.UTF_8));
             Job job = registry.findOrCreate(
                     starter.orElse(pid),
-                    shortened(name, MAX_NAME_CHARS),
+                    shortened(name.isEmpty() ? slurmName(pid) : name, MAX_NAME_CHARS),
                     shortened(command, MAX_COMMAND_CHARS),
                     userNames);
             return Optional.of(JobMembers.VARIABLE + "=" + job.id());
@@ -61,6 +62,12 @@ public final class JobStarts {
             LOG.debug("process {} runs without a job: {}", pid, failed.getMessage());
             return Optional.empty();
         }
+    }
+
+    private static String slurmName(int pid) {
+        return JobGroups.of(pid)
+                .map(_ -> ProcFs.environment(pid).getOrDefault("SLURM_JOB_NAME", ""))
+                .orElse("");
     }
 
     static boolean hasBestHome(Job job) {
@@ -93,7 +100,11 @@ public final class JobStarts {
 
     /** Finds or creates the job of an adopted process, and returns its id. */
     public String adopted(int pid) throws OperatorException {
-        Job job = registry.findOrCreate(pid, "", shortened(CommandLine.of(pid), MAX_COMMAND_CHARS), userNames);
+        Job job = registry.findOrCreate(
+                pid,
+                shortened(slurmName(pid), MAX_NAME_CHARS),
+                shortened(CommandLine.of(pid), MAX_COMMAND_CHARS),
+                userNames);
         registry.members(job); // these members lack the variable, so they must be known before they become orphans
         return job.id();
     }

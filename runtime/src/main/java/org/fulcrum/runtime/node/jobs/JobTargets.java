@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.fulcrum.runtime.platform.NodeReading;
@@ -36,11 +36,11 @@ final class JobTargets {
     }
 
     /** Chooses the node with the lowest load per speed. Silent nodes and nodes with too little memory come last. */
-    synchronized Optional<String> choose(String jobId, JobSize size, Set<String> excluded) {
+    synchronized Optional<String> choose(String jobId, JobSize size, Predicate<String> isAllowed) {
         long now = System.nanoTime();
         assignments.values().removeIf(assignment -> now - assignment.atNanos > COUNTED_NANOS);
         Optional<String> best = candidates.get().stream()
-                .filter(node -> !excluded.contains(node.name))
+                .filter(node -> isAllowed.test(node.name))
                 .min(Comparator.comparing(Candidate::isSilent)
                         .thenComparing(node ->
                                 node.reading.memoryAvailableBytes() < size.bytes() + assigned(node, JobSize::bytes))

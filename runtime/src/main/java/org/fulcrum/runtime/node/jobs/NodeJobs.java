@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.jobs;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -24,6 +25,9 @@ import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.node.slurm.LocalJobs;
+import org.fulcrum.runtime.node.slurm.NodeSlurm;
+import org.fulcrum.runtime.node.slurm.Requeues;
 import org.fulcrum.runtime.node.socket.ApiJson;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.scheduling.JobSteering;
@@ -31,9 +35,10 @@ import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.RoleResolver;
+import org.fulcrum.runtime.slurm.BatchProxy;
 
 /** Connects the parts that handle the jobs of a node, and answers requests about these jobs. Thread-safe. */
-public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseable {
+public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, AutoCloseable {
     /**
      * The other parts of the node.
      *
@@ -48,6 +53,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
             Supplier<JobRules> rules,
             JobConnections connections,
             NodeArchive archive,
+            NodeSlurm slurm,
             InetSocketAddress streamPort) {}
 
     private final String self;
@@ -59,6 +65,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     private final JobOrders orders;
     private final JobOverview overview;
     private final JobDrainLoop drain;
+    private final Requeues requeues;
 
     /** Reads the stored jobs. */
     public NodeJobs(Parts parts, Path stateDirectory) {
@@ -67,18 +74,21 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
         site = new SiteJobs(parts.membership);
         events = new JobEvents(parts.archive::jobChanged);
         registry = new JobRegistry(stateDirectory, parts.moves, JobRegistry.currentBoot(), events::lost);
-        listing = new JobListing(self, registry, parts.moves, parts.engine::homeProcesses);
-        overview = new JobOverview(listing);
-        JobMover mover = new JobMover(registry, parts.moves, new JobTargets(this::candidates), events::moveEnded);
+        listing = new JobListing(self, registry, parts.moves, parts.engine::homeProcesses, parts.slurm::usageAway);
+        requeues = parts.slurm.requeues(parts.moves, this);
+        overview = new JobOverview(listing, requeues);
+        JobMover mover =
+                new JobMover(registry, parts.moves, requeues, new JobTargets(this::candidates), events::moveEnded);
         orders = new JobOrders(self, registry, parts.moves, mover, events, site);
         drain = new JobDrainLoop(
-                self, parts.nodeDrain, mover, parts.engine, new CallerTies(parts.moves, parts.connections));
+                self, parts.nodeDrain, mover, parts.engine, new CallerTies(parts.moves, parts.connections), requeues);
     }
 
     /** Continues the work of the previous runtime. The moves come first, because a missing job may have left. */
     public void start() {
         parts.moves.start(this);
         registry.start();
+        requeues.start();
         drain.start();
     }
 
@@ -178,6 +188,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
             }
             case DRAIN_PLAN -> drain.plan(drainOrder(request));
             case DRAIN_STATE -> drain.state();
+            case SLURM_LIMITS -> parts.slurm.receiveLimits(caller.node(), request.text());
             case UNMANAGED -> drain.unmanaged(this::userName);
         };
     }
@@ -230,7 +241,24 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
             return Optional.of("user " + job.uid() + " is " + user + " on " + self + ", not " + job.user()
                     + "; give the user the same number and name on all nodes");
         }
-        return parts.rules.get().refusal(job.uid()).map(cause -> self + " " + cause);
+        if (job.isOfSlurm()) {
+            return Optional.empty(); // Slurm decides
+        }
+        return parts.rules
+                .get()
+                .refusal(job.uid())
+                .or(() -> parts.slurm.homeRefusal().map(cause -> "takes no job now. " + cause))
+                .map(cause -> self + " " + cause);
+    }
+
+    @Override
+    public BatchProxy awaitProxy(Job job) throws IOException {
+        return requeues.awaitProxy(job);
+    }
+
+    @Override
+    public Fate fateOf(Job job) {
+        return registry.fateOf(job);
     }
 
     @Override
@@ -261,6 +289,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     @Override
     public void close() {
         drain.close();
+        requeues.close();
         registry.close();
     }
 }

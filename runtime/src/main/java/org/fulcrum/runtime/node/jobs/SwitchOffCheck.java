@@ -17,9 +17,11 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.process.ProcessStatus;
+import org.fulcrum.runtime.node.slurm.Requeues;
 
 /** Finds everything that would notice if this machine was switched off. Thread-safe. */
-record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engine engine, CallerTies callers) {
+record SwitchOffCheck(
+        JobRegistry registry, JobMoves moves, JobDrain drain, Engine engine, CallerTies callers, Requeues requeues) {
     /** Lower user ids belong to services (login.defs(5)). */
     private static final int FIRST_USER_ID = 1000;
 
@@ -33,11 +35,12 @@ record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engi
                         jobs.putIfAbsent(job.id(), drain.obstacle(job.id()).orElse(NodeNeed.WAITING)));
         registry.claimedIds().forEach(id -> jobs.putIfAbsent(id, NodeNeed.MOVING));
         addOpenMoves(jobs);
-        return Stream.concat(
-                        jobs.entrySet().stream()
-                                .map(job -> new NodeNeed(NodeNeed.Kind.JOB, job.getKey(), job.getValue())),
-                        lastingNeeds().stream())
-                .toList();
+        jobs.putAll(requeues.states());
+        List<NodeNeed> needs = new ArrayList<>();
+        jobs.forEach((id, text) -> needs.add(new NodeNeed(NodeNeed.Kind.JOB, id, text)));
+        needs.addAll(lastingNeeds());
+        requeues.drainNeed().ifPresent(needs::add);
+        return needs;
     }
 
     private void addOpenMoves(Map<String, String> jobs) {
@@ -56,7 +59,7 @@ record SwitchOffCheck(JobRegistry registry, JobMoves moves, JobDrain drain, Engi
 
     /** Returns the needs that remain if {@code --nohup} also frees all jobs from their callers. */
     List<NodeNeed> processesWithoutJob() {
-        List<NodeNeed> needs = new ArrayList<>();
+        List<NodeNeed> needs = new ArrayList<>(requeues.otherNeeds(registry.running()));
         List<ProcessStatus> managed = engine.homeProcesses();
         Set<Integer> members = allMembers();
         for (ProcessStatus process : managed) {

@@ -40,6 +40,7 @@ import org.fulcrum.runtime.node.jobs.NodeJobs;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.node.slurm.NodeSlurm;
 import org.fulcrum.runtime.scheduling.JobHosts;
 import org.fulcrum.runtime.scheduling.Placement;
 import org.fulcrum.runtime.scheduling.PolicyKeeper;
@@ -92,7 +93,8 @@ public class ClusterOperator implements Operator {
             JobHosts jobHosts,
             Supplier<JobRules> jobRules,
             JobConnections jobConnections,
-            NodeJobs jobs) {}
+            NodeJobs jobs,
+            NodeSlurm slurm) {}
 
     /** Creates the operator of a caller. {@code view} names the caller, and what the caller may see. */
     public ClusterOperator(Visibility view, MemberParts member) {

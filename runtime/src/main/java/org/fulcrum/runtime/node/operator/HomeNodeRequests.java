@@ -29,8 +29,10 @@ import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.process.ProcessStatus;
+import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.node.membership.ClusterState;
+import org.fulcrum.runtime.node.slurm.SlurmAdmission;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
@@ -56,6 +58,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     private final DrainPreview drainPreview;
     private final JobAdmission jobAdmission;
     private final ForbiddenNodes forbiddenNodes;
+    private final SlurmAdmission slurm;
     private final Runnable refreshOwnReport;
     private final ManualMoveHold manualMoves = new ManualMoveHold();
 
@@ -67,7 +70,9 @@ public final class HomeNodeRequests implements PeerRequestHandler {
             DrainPreview drainPreview,
             JobAdmission jobAdmission,
             ForbiddenNodes forbiddenNodes,
+            SlurmAdmission slurm,
             Runnable refreshOwnReport) {
+        this.slurm = slurm;
         this.forbiddenNodes = forbiddenNodes;
         this.refreshOwnReport = refreshOwnReport;
         this.jobAdmission = jobAdmission;
@@ -160,7 +165,10 @@ public final class HomeNodeRequests implements PeerRequestHandler {
 
     @Override
     public Reservation.Reply reserve(Reservation.Request request) {
-        return engine.reserve(request);
+        return slurm.guestRefusal(request)
+                .map(cause -> Reservation.Reply.refusal(
+                        Finding.SLURM.blocker(inputs.self() + " takes no guest now. " + cause)))
+                .orElseGet(() -> engine.reserve(request));
     }
 
     @Override
@@ -170,6 +178,10 @@ public final class HomeNodeRequests implements PeerRequestHandler {
 
     @Override
     public JobTicket admitJob(JobOwner owner, Identity callerNode) throws OperatorException {
+        Optional<String> refusal = slurm.homeRefusal();
+        if (refusal.isPresent()) {
+            throw new OperatorException("job-refused", inputs.self() + " takes no job now. " + refusal.get());
+        }
         return jobAdmission.admit(owner, callerNode, nodeDrain.availability());
     }
 

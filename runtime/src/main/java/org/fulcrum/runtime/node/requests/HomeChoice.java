@@ -40,7 +40,10 @@ sealed interface HomeChoice {
         return switch (fields.optionalText("home").orElse(bestByDefault ? "best" : "here")) {
             case "here" -> new ThisNode(false, Optional.empty());
             case "chosen" -> new ThisNode(true, Optional.empty());
-            case "best" -> best(member, node.get().jobHosts(), caller, user);
+            case "best" ->
+                node.get().slurm().isBound(caller.pid())
+                        ? new ThisNode(false, fields.optionalText("home").map(_ -> "it belongs to a job of Slurm"))
+                        : best(member, node.get().jobHosts(), caller, user);
             default -> throw new OperatorException("bad-request", "\"home\" must be best, here or chosen");
         };
     }

@@ -15,6 +15,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.node.jobs.JobRow;
 import org.fulcrum.runtime.node.jobs.JobSurvey;
@@ -70,13 +71,22 @@ record JobVerbs(
         return answer;
     }
 
-    /** The answer is short, for {@code fulcrum-run}. It has a status only after the end; -1 means unknown. */
+    /**
+     * The answer is short, for {@code fulcrum-run} and {@code fulcrum-slurm}. It has a status only after the end; -1
+     * means unknown. It has a pid only while the job lives on this node.
+     */
     private JsonObject state() throws OperatorException {
         String id = id();
         JsonObject answer = LocalReplies.ok("id", new JsonPrimitive(id));
-        visibleJobs(find(id)).stream()
-                .filter(job -> job.ended() != null)
-                .forEach(job -> answer.addProperty("status", Objects.requireNonNullElse(job.status(), -1)));
+        for (JobRow job : visibleJobs(find(id))) {
+            if (job.ended() != null) {
+                answer.addProperty("status", Objects.requireNonNullElse(job.status(), -1));
+            } else if (job.home().equals(member.self()) && !job.processes().isEmpty()) {
+                answer.addProperty("pid", job.pid());
+            } else if (!job.state().equals(JobRow.UNREACHABLE)) {
+                answer.addProperty("moving", true);
+            }
+        }
         return answer;
     }
 
@@ -213,18 +223,39 @@ record JobVerbs(
         return new JobRequest(kind, job.id(), job.pid(), to, number, isSet("nohup"), isSet("allowCpuMismatch"));
     }
 
-    /** Returns the id of the job that the request names by its id or by a process. */
+    /** Returns the id of the job that the request names by its id, by its id in Slurm, or by a process. */
     private String id() throws OperatorException {
         String text = fields.text("job");
         if (text.matches("j-[a-z0-9]+")) {
             return text;
         }
+        if (text.startsWith(Job.SLURM_PREFIX)) {
+            return idOfSlurmJob(text.substring(Job.SLURM_PREFIX.length()));
+        }
         ProcessKey process = ProcessKey.parse(text, member.self())
                 .map(launchedProcess)
                 .orElseThrow(() -> new OperatorException(
-                        "bad-request", "'" + text + "' is neither the id of a job, nor PID, nor NODE:PID"));
+                        "bad-request",
+                        "'" + text + "' is neither the id of a job, nor slurm/ID, nor PID, nor NODE:PID"));
         return ask(process.home(), JobRequest.of(JobRequest.Kind.IDENTIFY, "", process.pid()))
                 .getAsString();
+    }
+
+    /**
+     * A Slurm job can have several jobs: one per node, and one per start. The first living one counts, or else the
+     * last.
+     */
+    private String idOfSlurmJob(String slurmId) throws OperatorException {
+        List<JobRow> jobs = visibleJobs(new SiteJobs(member.membership()).survey("", view.reader())).stream()
+                .filter(job -> job.slurm() != null && job.slurm().id().equals(slurmId))
+                .toList();
+        return jobs.stream()
+                .filter(job -> job.ended() == null)
+                .findFirst()
+                .or(() -> jobs.reversed().stream().findFirst())
+                .map(JobRow::id)
+                .orElseThrow(() -> new OperatorException(
+                        "unknown-job", "no node that answers manages Slurm job " + slurmId + "; see `fulcrum jobs`"));
     }
 
     private JobSurvey find(String id) {

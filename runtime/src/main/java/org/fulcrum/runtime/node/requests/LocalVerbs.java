@@ -77,7 +77,8 @@ public final class LocalVerbs implements VerbHandler {
             case "terms" -> terms(operator, fields);
             case "standing" -> NodeVerbs.standing(operator, fields);
             case "drain-plan" -> NodeVerbs.plan(operator, fields);
-            case "best-nodes" -> NodeVerbs.bestNodes(member, fields);
+            case "best-nodes" -> NodeVerbs.bestNodes(member, fields, caller.pid());
+            case "slurm-prolog" -> NodeVerbs.slurmProlog(member, user);
             case "site" -> NodeVerbs.site(operator, fields);
             case "policy" -> NodeVerbs.policy(operator, fields);
             case "reload" -> reload.answer(user);

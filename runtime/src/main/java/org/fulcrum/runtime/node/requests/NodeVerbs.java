@@ -10,11 +10,12 @@ import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
-import org.fulcrum.runtime.scheduling.JobHosts;
+import org.fulcrum.runtime.security.Action;
+import org.fulcrum.runtime.security.Caller;
 
 /**
  * Handles the requests about nodes at the local socket: {@code standing}, {@code drain-plan}, {@code policy},
- * {@code site} and {@code best-nodes}.
+ * {@code site}, {@code best-nodes} and {@code slurm-prolog}.
  */
 final class NodeVerbs {
     private NodeVerbs() {}
@@ -57,11 +58,11 @@ final class NodeVerbs {
      * Returns the best nodes for the processes of a job, as a text such as {@code n1:4 n2:2}. A C component parses this
      * text, so the format is simple.
      */
-    static JsonObject bestNodes(ClusterOperator.MemberParts member, RequestFields fields) throws OperatorException {
-        JobHosts hosts = member.nodeParts()
+    static JsonObject bestNodes(ClusterOperator.MemberParts member, RequestFields fields, int callerPid)
+            throws OperatorException {
+        ClusterOperator.NodeParts node = member.nodeParts()
                 .orElseThrow(() ->
-                        new OperatorException("no-node", "this member is an observer; ask a node that runs processes"))
-                .jobHosts();
+                        new OperatorException("no-node", "this member is an observer; ask a node that runs processes"));
         int processes = fields.optionalText("processes")
                         .filter(text -> !text.equals("0"))
                         .isPresent()
@@ -69,9 +70,19 @@ final class NodeVerbs {
                 : 0;
         return LocalReplies.ok(
                 "hosts",
-                new JsonPrimitive(hosts.select(processes).entrySet().stream()
-                        .map(host -> host.getKey() + ":" + host.getValue())
-                        .collect(Collectors.joining(" "))));
+                new JsonPrimitive(
+                        node.jobHosts().select(processes, node.slurm().allowedNodes(callerPid)).entrySet().stream()
+                                .map(host -> host.getKey() + ":" + host.getValue())
+                                .collect(Collectors.joining(" "))));
+    }
+
+    /** Answers Slurm's Prolog when the guests have made room for a job. */
+    static JsonObject slurmProlog(ClusterOperator.MemberParts member, Caller caller) throws OperatorException {
+        caller.require(Action.NODE_REQUEST);
+        return LocalReplies.ok(
+                "hasRoom",
+                new JsonPrimitive(
+                        member.nodeParts().map(node -> node.slurm().makeRoom()).orElse(true)));
     }
 
     static SiteOrder siteOrder(String word) throws OperatorException {

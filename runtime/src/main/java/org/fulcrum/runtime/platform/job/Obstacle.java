@@ -15,6 +15,7 @@ public enum Obstacle {
     PROCESS,
     REFUSED,
     SCRATCH,
+    SLURM,
     STREAM,
     TARGET;
 

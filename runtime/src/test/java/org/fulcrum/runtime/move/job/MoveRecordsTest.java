@@ -14,9 +14,11 @@ import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.platform.job.FileLock;
 import org.fulcrum.runtime.platform.job.JobUser;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
+import org.fulcrum.runtime.wire.RecordCodec;
 import org.fulcrum.runtime.wire.Wire;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +38,7 @@ class MoveRecordsTest {
                 moveId,
                 state,
                 "n2",
-                new Job("j-a", "sim", "sh x", 5, "ann", 6, epoch, 7, 8, 9),
+                new Job("j-a", "sim", "sh x", 5, "ann", 6, epoch, 7, 8, 9, ""),
                 new JobUser(5, 4, List.of(3)),
                 ProcessTerms.DEFAULT,
                 new MoveRecord.Copy(
@@ -85,5 +87,29 @@ class MoveRecordsTest {
             records.removeOld();
             assertEquals(stored.isFinal(), new MoveRecords(state).all().isEmpty());
         }
+    }
+
+    /** A job as runtimes without Slurm have stored it. */
+    public record EarlierJob(
+            String id,
+            String name,
+            String command,
+            int uid,
+            String user,
+            long startedMillis,
+            long epoch,
+            int firstPid,
+            long firstStartTicks,
+            int keeperPid) {}
+
+    @Test
+    void jobWithoutAnIdInSlurmOpens() throws IOException {
+        EarlierJob earlier = new EarlierJob("j-a", "sim", "sh x", 5, "ann", 6, 1, 7, 8, 9);
+        Job expected = new Job("j-a", "sim", "sh x", 5, "ann", 6, 1, 7, 8, 9, "");
+
+        assertEquals(
+                expected,
+                RecordCodec.decode(Job.class, new FrameReader(RecordCodec.encode(EarlierJob.class, earlier))));
+        assertEquals(expected, JobJson.GSON.fromJson(JobJson.GSON.toJson(earlier), Job.class));
     }
 }

@@ -108,7 +108,8 @@ class ConfigFileTest {
                                         List.of()),
                                 Optional.of(Path.of("/var/a"))),
                         Optional.empty(),
-                        new OutageTimeouts(Duration.ofSeconds(30), Duration.ofSeconds(900))),
+                        new OutageTimeouts(Duration.ofSeconds(30), Duration.ofSeconds(900)),
+                        false),
                 config);
     }
 
@@ -138,7 +139,8 @@ class ConfigFileTest {
                 JobRules.DEFAULT,
                 SecuritySettings.DEFAULT,
                 Optional.empty(),
-                OutageTimeouts.DEFAULT);
+                OutageTimeouts.DEFAULT,
+                false);
         assertEquals(expected, config);
     }
 

@@ -36,7 +36,7 @@ class JobDrainTest {
         JobTargets targets = new JobTargets(() -> Stream.of("n2", "n3")
                 .map(name -> new JobTargets.Candidate(name, IDLE, false))
                 .toList());
-        drain = new JobDrain(new JobMover(registry, moves, targets, _ -> {}), started::add, clockMillis::get);
+        drain = new JobDrain(new JobMover(registry, moves, moves, targets, _ -> {}), started::add, clockMillis::get);
     }
 
     @AfterEach

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.node.Await;
 import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.node.slurm.AwayUsage;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +56,8 @@ class JobRegistryTest {
     }
 
     private List<JobRow> rows(Job job, Caller reader, boolean isViewer) {
-        return new JobListing("n1", registry, moves, List::of).rows(job.id(), new Visibility(reader, isViewer));
+        return new JobListing("n1", registry, moves, List::of, _ -> AwayUsage.NONE)
+                .rows(job.id(), new Visibility(reader, isViewer));
     }
 
     private JobRow row(Job job) {
@@ -136,7 +138,8 @@ class JobRegistryTest {
         registry.left(first, "n2");
         JobRow departed = row(first);
         moves.statusById.put(first.id(), 5 << 8);
-        registry.arrived(new Job(first.id(), "", "sh", 0, "root", 0, 3, Integer.MAX_VALUE, 1, Integer.MAX_VALUE - 1));
+        registry.arrived(
+                new Job(first.id(), "", "sh", 0, "root", 0, 3, Integer.MAX_VALUE, 1, Integer.MAX_VALUE - 1, ""));
         registry.left(first, "n2");
 
         assertEquals("n2", departed.home());
@@ -159,7 +162,7 @@ class JobRegistryTest {
         Path place = directory.resolve("other");
         JobTable table = new JobTable(place);
         for (int i = 0; i <= JobTable.MAX_CLOSED + 1; i++) {
-            JobEntry entry = JobEntry.running(new Job("j-" + i, "", "sh", 0, "root", 0, 1, 2, 3, 0), "", Map.of());
+            JobEntry entry = JobEntry.running(new Job("j-" + i, "", "sh", 0, "root", 0, 1, 2, 3, 0, ""), "", Map.of());
             table.put(i == 0 ? entry : entry.closed(JobEntry.Stage.ENDED, "", OptionalInt.of(0)));
         }
         Files.writeString(place.resolve("job-list"), "{\"job\":{\"id", StandardOpenOption.APPEND);

@@ -28,10 +28,12 @@ import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.job.JobConnections;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.job.JobTicket;
+import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.node.AllWelcome;
 import org.fulcrum.runtime.node.Policies;
 import org.fulcrum.runtime.node.ScriptedEngine;
 import org.fulcrum.runtime.node.membership.ClusterState;
+import org.fulcrum.runtime.node.slurm.SlurmAdmission;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.scheduling.AvailabilityFile;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
@@ -96,6 +98,17 @@ class HomeNodeRequestsTest {
                         engine,
                         new JobConnections("n1", directory),
                         Credentials.off(Identity.node("a", "n1")).watches()),
+                new SlurmAdmission() {
+                    @Override
+                    public Optional<String> guestRefusal(Reservation.Request request) {
+                        return Optional.empty();
+                    }
+
+                    @Override
+                    public Optional<String> homeRefusal() {
+                        return Optional.empty();
+                    }
+                },
                 () -> reportedStates.add(nodeDrain.availability().state()));
         engine.homes.add(ScriptedEngine.process("n1", 100, OWNER.uid(), "n1", Optional.empty()));
         engine.movesMayEnd.complete(null);

@@ -163,7 +163,9 @@ public final class NodeCard extends VBox implements NodeControl {
                 card.isDown() ? NodeAvailability.OPEN : node.availability(),
                 drained && SwitchOff.isSafe(cluster, name));
         emptyText.setText(
-                drained ? SwitchOff.text(cluster, name) : card.processes().isEmpty() ? "No program runs here" : "");
+                drained
+                        ? SwitchOff.text(cluster, name)
+                        : card.processes().isEmpty() && cluster.omittedCount(node) == 0 ? "No program runs here" : "");
         List.of(facts, chips, age).forEach(part -> part.setVisible(!card.isDown()));
         deadBadge.setVisible(card.isDown());
         deadBadge.setText(card.downWord());

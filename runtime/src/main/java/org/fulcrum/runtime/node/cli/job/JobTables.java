@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.Table;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.node.jobs.JobRow;
 
 /** Formats jobs for people. Does no I/O. */
@@ -25,7 +27,7 @@ final class JobTables {
         for (JsonObject job : jobs) {
             String id = Tables.text(job, "id");
             String state = Tables.text(job, "state");
-            String name = Tables.text(job, "name");
+            String name = title(job);
             boolean hasEnded = state.equals(JobRow.ENDED);
             String status = !hasEnded ? "-" : job.get("status").isJsonNull() ? "unknown" : Tables.text(job, "status");
             table.row(
@@ -40,6 +42,11 @@ final class JobTables {
             if (!hasEnded && !Tables.text(job, "detail").isEmpty()) {
                 notes.add(id + ": " + Tables.text(job, "detail"));
             }
+            Optional.ofNullable(row(job).slurm())
+                    .map(JobRow.Slurm::away)
+                    .filter(away -> away.maxBytes() > 0)
+                    .ifPresent(away -> notes.add(id + ": on hosts, it has used " + Math.round(away.cpuSeconds())
+                            + " s of processor time and up to " + Amount.bytes(away.maxBytes())));
             if (!job.get("ended").isJsonNull()) {
                 texts(job, "scratchDirectories")
                         .forEach(path -> notes.add(
@@ -47,6 +54,14 @@ final class JobTables {
             }
         }
         return Stream.concat(table.lines().stream(), notes.stream()).toList();
+    }
+
+    private static JobRow row(JsonObject job) {
+        return JobJson.GSON.fromJson(job, JobRow.class);
+    }
+
+    private static String title(JsonObject job) {
+        return PlainText.of(row(job).title());
     }
 
     /** Returns one line per job, and below that line its processes. Children are indented below their parents. */
@@ -58,7 +73,7 @@ final class JobTables {
                     Tables.text(job, "home"),
                     Tables.text(job, "user"),
                     Tables.text(job, "state"),
-                    Tables.text(job, Tables.text(job, "name").isEmpty() ? "command" : "name"));
+                    title(job).isEmpty() ? Tables.text(job, "command") : title(job));
             List<JsonObject> processes = objects(job, "processes");
             Set<Long> pids = processes.stream()
                     .map(process -> Tables.longValue(process, "pid"))

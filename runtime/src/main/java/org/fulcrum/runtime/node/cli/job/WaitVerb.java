@@ -27,7 +27,9 @@ public final class WaitVerb extends Verb {
     private static final long MIN_PAUSE_NANOS = 100_000_000;
     private static final long MAX_PAUSE_NANOS = 2_000_000_000;
 
-    @Parameters(paramLabel = "JOB", description = "Id of the job, or PID or NODE:PID of one of its processes.")
+    @Parameters(
+            paramLabel = "JOB",
+            description = "Id of the job, slurm/ID, or PID or NODE:PID of one of its processes.")
     private String job = "";
 
     private String shownNotice = "";

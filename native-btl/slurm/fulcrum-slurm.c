@@ -1,0 +1,71 @@
+/*
+ * fulcrum-slurm: the part of Fulcrum that Slurm starts (docs/slurm.md).
+ *
+ *   fulcrum-slurm                               as Prolog: waits until guests have made room for the job
+ *   fulcrum-slurm leaving                       in an Epilog: succeeds while a job of the user is leaving this node
+ *   fulcrum-slurm INTERPRETER SCRIPT [ARGS...]  in the first line of a batch script: the proxy (proxy.h)
+ */
+#define _GNU_SOURCE
+#include <glob.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../self/conversation.h"
+#include "proxy.h"
+
+/* The node itself waits 10 s for its guests. */
+enum { PROLOG_TIMEOUT_SECONDS = 12, EXIT_USAGE = 2 };
+
+static void succeed(int unused)
+{
+	(void)unused;
+	_exit(EXIT_SUCCESS);
+}
+
+/* Always succeeds, because Slurm drains a node whose Prolog fails. */
+static int make_room(void)
+{
+	static const char request[] = "{\"verb\":\"slurm-prolog\"}\n";
+	struct conversation node;
+	char answer[1024];
+
+	signal(SIGALRM, succeed);
+	alarm(PROLOG_TIMEOUT_SECONDS);
+	if (conversation_open(&node, answer, sizeof(answer), PROLOG_TIMEOUT_SECONDS * 1000L) &&
+	    conversation_send(&node, request, strlen(request)))
+		conversation_receive(&node);
+	return EXIT_SUCCESS;
+}
+
+/* Searches the control groups that InterimGroup.java creates. So the answer is also right while the runtime is down. */
+static int find_leaving_job(void)
+{
+	const char *uid = getenv("SLURM_JOB_UID");
+	struct stat namespace = {0};
+	char pattern[128];
+	glob_t found;
+
+	stat("/proc/self/ns/pid", &namespace);
+	snprintf(pattern, sizeof(pattern), "/sys/fs/cgroup/{,*/}fulcrum-slurm-%lu-%lu-*", (unsigned long)namespace.st_ino,
+		 uid == NULL ? getuid() : strtoul(uid, NULL, 10));
+	return glob(pattern, GLOB_BRACE, NULL, &found) == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+int main(int argc, char **argv)
+{
+	if (argc == 1 && getenv("SLURM_JOB_ID") != NULL)
+		return make_room();
+	if (argc == 2 && strcmp(argv[1], "leaving") == 0)
+		return find_leaving_job();
+	if (argc >= 3 && argv[1][0] == '/')
+		proxy_run(argv[1], argv + 2);
+	fputs("usage: fulcrum-slurm leaving\n"
+	      "Succeeds while Fulcrum moves a job of the user away from this node. Use this in Slurm's Epilog.\n"
+	      "Slurm also starts this program as its Prolog, and in front of batch scripts; see slurm.md.\n",
+	      stderr);
+	return EXIT_USAGE;
+}

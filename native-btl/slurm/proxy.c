@@ -1,0 +1,222 @@
+#define _GNU_SOURCE
+#include "proxy.h"
+
+#include <err.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <sysexits.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "../keeper/signals.h"
+#include "../self/conversation.h"
+#include "witness.h"
+
+/* Fulcrum requeues a job into a reservation with this prefix and the job's id in Fulcrum. */
+#define RESERVATION_PREFIX "fulcrum-j-"
+
+enum { LAUNCHER_WORDS = 4, POLL_MILLIS = 250, ANSWER_TIMEOUT_MILLIS = 20000, ARRIVAL_TIMEOUT_SECONDS = 1800 };
+enum { EXIT_CANNOT_EXECUTE = 126 };
+
+/* What the node reports about a job. */
+struct job_state {
+	pid_t pid; /* the script, if it runs on this node */
+	bool is_moving, has_ended;
+	int exit_status;
+};
+
+/* The words of fulcrum-run, followed by those of the interpreter. */
+static char **command;
+static sigset_t original_mask;
+
+/* Signals that have arrived before the script, for its process and for its group. */
+static sigset_t waiting[2];
+
+/* Splits the first line as the kernel does: into a path and at most one argument. */
+static void prepare_command(char *interpreter, char **words)
+{
+	char *argument = interpreter + strcspn(interpreter, " \t"), **next;
+	size_t count = 0;
+
+	while (words[count] != NULL)
+		count++;
+	command = calloc(LAUNCHER_WORDS + count + 3, sizeof(*command));
+	if (command == NULL)
+		err(EX_OSERR, "cannot start %s", words[0]);
+	next = mempcpy(command, (char *[]){"fulcrum-run", "--if-possible", "--home=here", "--", interpreter},
+		       (LAUNCHER_WORDS + 1) * sizeof(*command));
+	if (*argument != '\0') {
+		*argument++ = '\0';
+		*next++ = argument + strspn(argument, " \t");
+	}
+	memcpy(next, words, count * sizeof(*command));
+}
+
+static __attribute__((noreturn)) void start_unmanaged(void)
+{
+	execv(command[LAUNCHER_WORDS], command + LAUNCHER_WORDS);
+	err(EXIT_CANNOT_EXECUTE, "cannot start %s", command[LAUNCHER_WORDS]);
+}
+
+static void start_script(void)
+{
+	char own[PATH_MAX], *launcher;
+
+	sigprocmask(SIG_SETMASK, &original_mask, NULL);
+	if (realpath("/proc/self/exe", own) != NULL &&
+	    asprintf(&launcher, "%.*s/fulcrum-run", (int)(strrchr(own, '/') - own), own) > 0)
+		execv(launcher, command);
+	start_unmanaged();
+}
+
+static void read_groups(pid_t pid, char *text, size_t size_bytes)
+{
+	char path[64];
+	ssize_t length;
+	int file;
+
+	snprintf(path, sizeof(path), "/proc/%d/cgroup", (int)pid);
+	file = open(path, O_RDONLY | O_CLOEXEC);
+	length = read(file, text, size_bytes - 1);
+	text[length > 0 ? length : 0] = '\0';
+	close(file);
+}
+
+/* Returns whether the script is in the control group that Fulcrum gives a job between two allocations. */
+static bool is_leaving(pid_t script)
+{
+	char groups[4096];
+
+	read_groups(script, groups, sizeof(groups));
+	return strstr(groups, ":/fulcrum-slurm-") != NULL;
+}
+
+static void deliver(pid_t script, int number, bool to_group)
+{
+	pid_t group = to_group ? getpgid(script) : 0;
+
+	kill(group > 1 ? -group : script, number);
+}
+
+/* A requeue sends SIGTERM, which must not reach the script. After scancel, the runtime ends a script that is leaving. */
+static void pass_on_signal(int signals, pid_t script)
+{
+	struct signalfd_siginfo info;
+
+	if (read(signals, &info, sizeof(info)) <= 0 || info.ssi_signo == SIGCHLD)
+		return;
+	int number = (int)info.ssi_signo;
+	bool to_group = witness_has_signal(number);
+
+	if (number == SIGTERM && (script == 0 || is_leaving(script)))
+		end_like(W_EXITCODE(0, SIGTERM));
+	if (script == 0)
+		sigaddset(&waiting[to_group], number);
+	else if (number != SIGCONT || !is_leaving(script))
+		deliver(script, number, to_group);
+}
+
+/* Passes on signals until the script has ended. */
+static void follow(int signals, pid_t script)
+{
+	struct pollfd sources[2] = {{signals, POLLIN, 0}, {(int)syscall(SYS_pidfd_open, script, 0), POLLIN, 0}};
+
+	for (int number = 1; number < NSIG; number++)
+		for (int to_group = 0; to_group < 2; to_group++)
+			if (sigismember(&waiting[to_group], number) == 1)
+				deliver(script, number, to_group);
+	memset(waiting, 0, sizeof(waiting));
+	while (sources[1].fd >= 0 && sources[1].revents == 0)
+		if (poll(sources, 2, -1) > 0 && sources[0].revents != 0)
+			pass_on_signal(signals, script);
+	close(sources[1].fd);
+}
+
+static struct job_state ask_node(const char *id)
+{
+	struct job_state state = {0};
+	struct conversation node;
+	char text[1024], buffer[1024];
+	const char *answer = NULL, *field;
+	int length = snprintf(text, sizeof(text), "{\"verb\":\"job-state\",\"job\":\"%.64s\"}\n", id);
+
+	if (!conversation_open(&node, buffer, sizeof(buffer), ANSWER_TIMEOUT_MILLIS))
+		return state;
+	if (conversation_send(&node, text, (size_t)length))
+		answer = conversation_receive(&node);
+	if (answer != NULL) {
+		state.is_moving = json_true(answer, "\"moving\"");
+		field = json_field(answer, "\"pid\"");
+		state.pid = field == NULL ? 0 : atoi(field);
+		field = json_field(answer, "\"status\"");
+		state.has_ended = field != NULL;
+		state.exit_status = field == NULL ? 0 : atoi(field);
+	}
+	conversation_close(&node);
+	return state;
+}
+
+static time_t now_seconds(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec;
+}
+
+/* Stands in for a script that has started in an earlier allocation. The node reports its status. */
+static __attribute__((noreturn)) void follow_moved_job(int signals, const char *id)
+{
+	time_t last_news = now_seconds();
+
+	for (;;) {
+		struct job_state state = ask_node(id);
+
+		if (state.has_ended && state.exit_status >= 0)
+			exit(state.exit_status);
+		if (state.has_ended)
+			errx(EX_UNAVAILABLE, "job %s has ended, and its status is lost", id);
+		if (state.pid > 0)
+			follow(signals, state.pid);
+		if (state.pid > 0 || state.is_moving)
+			last_news = now_seconds();
+		if (now_seconds() - last_news > ARRIVAL_TIMEOUT_SECONDS)
+			errx(EX_UNAVAILABLE, "Fulcrum has not reported job %s for 30 min; its node may have died", id);
+		if (poll(&(struct pollfd){signals, POLLIN, 0}, 1, POLL_MILLIS) > 0)
+			pass_on_signal(signals, 0);
+	}
+}
+
+void proxy_run(char *interpreter, char **words)
+{
+	const char *reservation = getenv("SLURM_JOB_RESERVATION") ?: "";
+	bool has_moved = strncmp(reservation, RESERVATION_PREFIX, strlen(RESERVATION_PREFIX)) == 0;
+	sigset_t all;
+	pid_t script;
+	int signals;
+
+	prepare_command(interpreter, words);
+	if (!has_moved && atoi(getenv("SLURM_TASK_PID") ?: "0") != getpid())
+		start_unmanaged(); /* the script has started itself again */
+	sigfillset(&all);
+	sigprocmask(SIG_SETMASK, &all, &original_mask);
+	script = witness_start(has_moved ? NULL : start_script);
+	signals = signalfd(-1, &all, SFD_CLOEXEC);
+	prctl(PR_SET_NAME, "fulcrum-slurm"); /* BatchProxy.java searches this name */
+	if (has_moved)
+		follow_moved_job(signals, strchr(reservation, '-') + 1);
+	if (script < 0) {
+		sigprocmask(SIG_SETMASK, &original_mask, NULL);
+		start_unmanaged();
+	}
+	follow(signals, script);
+	end_like(witness_status(!is_leaving(script)));
+}

@@ -1,0 +1,83 @@
+package org.fulcrum.launcher;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the proxy of batch scripts with a fake node. */
+@Tag("native-btl.slurm")
+class FulcrumSlurmTest {
+    private static final Path PROGRAM = Path.of("target/native/fulcrum-slurm").toAbsolutePath();
+
+    @TempDir
+    Path directory = Path.of("");
+
+    /** Starts a script as Slurm starts a batch task. */
+    private FakeNode.Run runBatch(FakeNode node, String variable, String body) throws Exception {
+        Path script = Files.writeString(directory.resolve("script"), body);
+        return node.run(List.of(
+                "env",
+                variable,
+                "setsid",
+                "sh",
+                "-c",
+                "SLURM_TASK_PID=$$ exec $0 '/bin/sh -u' $1 one",
+                PROGRAM.toString(),
+                script.toString()));
+    }
+
+    @Test
+    void scriptRunsSilentlyWithoutANode() throws Exception {
+        try (FakeNode node = new FakeNode(directory)) {
+            FakeNode.Run run = runBatch(node, "A=1", "echo $1 $-; exit 7");
+
+            assertEquals(List.of(7, "one u\n", ""), List.of(run.status(), run.output(), run.errors()));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', script", "-, child script"})
+    void signalReachesTheScriptOrItsGroup(String prefix, String receivers) throws Exception {
+        String body = "trap 'echo script; stop=1' USR1; stop=0; cd " + directory
+                + "; (trap 'echo child >child; exit' USR1; touch ready; while :; do sleep 0.01; done) 2>/dev/null &\n"
+                + "until [ -e ready ]; do sleep 0.01; done; kill -USR1 " + prefix + "$SLURM_TASK_PID\n"
+                + "until [ $stop = 1 ]; do sleep 0.01; done; " + (prefix.isEmpty() ? "kill $!;" : "") + " wait";
+        try (FakeNode node = new FakeNode(directory)) {
+            FakeNode.Run run = runBatch(node, "A=1", body);
+
+            assertEquals(
+                    receivers,
+                    (Files.exists(directory.resolve("child")) ? "child " : "")
+                            + run.output().strip());
+        }
+    }
+
+    @Test
+    void requeuedScriptDoesNotStartAgain() throws Exception {
+        try (FakeNode node = new FakeNode(directory)) {
+            node.answer("{\"ok\":true,\"status\":5}\n");
+
+            FakeNode.Run run = runBatch(node, "SLURM_JOB_RESERVATION=fulcrum-j-abc", "echo started");
+
+            assertEquals(List.of(5, ""), List.of(run.status(), run.output()));
+            assertEquals("{\"verb\":\"job-state\",\"job\":\"j-abc\"}", node.question());
+        }
+    }
+
+    @Test
+    void prologSucceedsWithoutANode() throws Exception {
+        try (FakeNode node = new FakeNode(directory)) {
+            assertEquals(
+                    0,
+                    node.run(List.of("env", "SLURM_JOB_ID=1", PROGRAM.toString()))
+                            .status());
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package org.fulcrum.lab.slurm;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.Waits;
+
+/** A script that the user nobody submits for n1, in a directory that all nodes share. */
+final class BatchJob implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** Commands with which a script reports that it can be moved, and then waits for {@link #resume}. */
+    static final String PAUSE = "touch ready; until [ -e go ]; do sleep 0.05; done; ";
+
+    private final Lab lab;
+    private final Path directory;
+    private final String id;
+
+    /**
+     * Returns when the script has created the file {@code ready}. Each start adds a line to the file {@code starts}.
+     */
+    BatchJob(Lab lab, String options, String script) throws IOException {
+        this.lab = lab;
+        directory = Files.createTempDirectory(lab.stateDirectory(), "job");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.writeString(file("job.sh"), "#!/bin/bash -u\necho $SLURM_JOB_ID >>starts\n" + script + "\n");
+        submit("-w n1 -J trial -o out -e err " + options + " job.sh");
+        await("ready");
+        id = text("starts");
+    }
+
+    /** Runs sbatch as the job's user and in its directory. Returns the id. */
+    String submit(String arguments) {
+        return shell(
+                lab,
+                "n3",
+                "cd " + directory + "; setpriv --reuid=nobody --regid=nogroup --clear-groups sbatch --parsable "
+                        + arguments);
+    }
+
+    static String shell(Lab lab, String node, String script) {
+        return lab.exec(node, TIMEOUT, "sh", "-c", script).requireSuccess().strip();
+    }
+
+    String id() {
+        return id;
+    }
+
+    /** Returns the name of the job in commands of Fulcrum. */
+    String name() {
+        return "slurm/" + id;
+    }
+
+    Path file(String name) {
+        return directory.resolve(name);
+    }
+
+    /** Returns the text of a file in the job's directory; empty if there is none. */
+    String text(String name) {
+        try {
+            return Files.exists(file(name)) ? Files.readString(file(name)).strip() : "";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void await(String name) {
+        Waits.until("the job creates " + name, TIMEOUT, () -> Files.exists(file(name)), () -> text("err"));
+    }
+
+    /** Returns fields of {@code squeue --Format}, separated by spaces. */
+    String field(String... names) {
+        String format = Stream.of(names).map(name -> name + ":@").collect(Collectors.joining(","));
+        return shell(lab, "n3", "squeue -h -t all -j " + id + " -O " + format)
+                .replace('@', ' ')
+                .strip();
+    }
+
+    void awaitFields(String expected, String... names) {
+        Waits.until(
+                "Slurm shows " + expected,
+                TIMEOUT,
+                () -> field(names).equals(expected),
+                () -> field(names) + " " + text("err"));
+    }
+
+    Lab.CommandResult migrate(String node) {
+        return lab.exec("n3", TIMEOUT, "fulcrum", "migrate", "--job", name(), node);
+    }
+
+    /** Lets the script continue after {@link #PAUSE}. */
+    void resume() throws IOException {
+        Files.writeString(file("go"), "");
+    }
+
+    /** Cancels the job, and waits until its node is free. */
+    @Override
+    public void close() {
+        shell(lab, "n3", "scancel -Q " + id + "; while squeue -h -o %A | grep -qx " + id + "; do sleep 0.2; done");
+    }
+}

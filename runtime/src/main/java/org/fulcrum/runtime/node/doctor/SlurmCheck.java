@@ -1,0 +1,77 @@
+package org.fulcrum.runtime.node.doctor;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.node.config.Diagnosis;
+import org.fulcrum.runtime.node.config.Diagnosis.Level;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmSettings;
+
+/** Checks how a node works with Slurm. Reports nothing on a machine without Slurm. */
+record SlurmCheck(String node, Consumer<Diagnosis> results) {
+    private static final String CHECK = "slurm";
+    private static final String MANUAL = "follow docs/slurm.md";
+
+    void run() {
+        boolean hasDaemon = SlurmController.hasLocalDaemon();
+        if (!SlurmController.isInstalled()) {
+            warnIf(
+                    hasDaemon,
+                    "slurmd runs, but scontrol is not in PATH, so guests ignore Slurm",
+                    "add the directory of scontrol to the PATH of the node");
+            return;
+        }
+        try {
+            if (SlurmController.node(node).isPresent()) {
+                checkSettings(SlurmController.settings());
+            } else {
+                warnIf(
+                        hasDaemon,
+                        "slurmd runs, but Slurm has no node " + SlurmController.slurmName(node)
+                                + ", so guests ignore Slurm",
+                        "set node.name to the name of this node in Slurm");
+            }
+        } catch (IOException failed) {
+            warnIf(hasDaemon, Failures.describe(failed), "start slurmctld, and check `scontrol ping`");
+        }
+    }
+
+    private void checkSettings(SlurmSettings settings) {
+        results.accept(Diagnosis.ok(
+                CHECK,
+                "Slurm " + settings.get("SLURM_VERSION")
+                        + " knows this node; guests use only what it has not allocated"));
+        warnIf(
+                !settings.get("TaskPlugin").contains("cgroup"),
+                "without task/cgroup, Fulcrum sees neither the processors nor the memory limit of a job",
+                "add task/cgroup to TaskPlugin, with ConstrainCores=yes and ConstrainRAMSpace=yes");
+        if (!settings.hasProlog()) {
+            results.accept(Level.NOTE.of(
+                    CHECK, "a job may start while guests are still leaving", "let the Prolog run fulcrum-slurm"));
+        }
+        if (!settings.get("JobSubmitPlugins").contains("lua")) {
+            results.accept(Level.NOTE.of(CHECK, "jobs of Slurm cannot change their node", "to allow this, " + MANUAL));
+            return;
+        }
+        List<SlurmSettings.Problem> problems = new ArrayList<>(settings.handoverObstacles());
+        if (!settings.appendsOutput()) {
+            problems.add(new SlurmSettings.Problem(
+                    "only jobs with --open-mode=append can change their node", "set JobFileAppend=1"));
+        }
+        problems.addAll(settings.handoverRisks());
+        problems.forEach(problem -> warnIf(true, problem.text(), problem.fix()));
+        if (problems.isEmpty()) {
+            results.accept(
+                    Diagnosis.ok(CHECK, "no setting keeps batch jobs with Fulcrum's proxy from changing their node"));
+        }
+    }
+
+    private void warnIf(boolean applies, String text, String fix) {
+        if (applies) {
+            results.accept(Level.WARNING.of(CHECK, text, fix));
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package org.fulcrum.runtime.node.slurm;
+
+import java.util.Set;
+import org.fulcrum.runtime.move.job.Job;
+
+/** The jobs of this node, as the handover of Slurm jobs sees them. Implementations are thread-safe. */
+public interface LocalJobs {
+    /** What has become of a job. */
+    enum Fate {
+        RUNS_HERE,
+        HAS_LEFT,
+        HAS_ENDED
+    }
+
+    /** Returns what has become of a job that has had its home on this node. */
+    Fate fateOf(Job job);
+
+    /** Returns the processes that a job has now. */
+    Set<Integer> members(Job job);
+}

@@ -1,0 +1,244 @@
+package org.fulcrum.runtime.node.slurm;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.move.job.JobTransport;
+import org.fulcrum.runtime.move.job.RecordFiles;
+import org.fulcrum.runtime.move.steps.FaultPoints;
+import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmNode;
+
+/** Moves jobs of Slurm together with their allocation, and other jobs as usual. Thread-safe. */
+public final class Requeues implements JobTransport, AutoCloseable {
+    private static final int VERSION = 1;
+    private static final long PROXY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long PROXY_POLL_NANOS = 100_000_000;
+    private static final JobMoves.Options AFTER_RESTART =
+            new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.DRAIN);
+
+    private final Requeue.Context context;
+    private final Map<String, Requeue> open = new ConcurrentHashMap<>();
+
+    Requeues(String self, JobMoves moves, LocalJobs jobs, SlurmWatch watch, Path stateDirectory, Path runDirectory) {
+        context = new Requeue.Context(
+                self,
+                moves,
+                jobs,
+                watch,
+                new RecordFiles<>(stateDirectory.resolve("slurm"), ".requeue", RequeueRecord.class, VERSION),
+                new FaultPoints(runDirectory));
+    }
+
+    /** Continues the handovers of the previous runtime. */
+    public void start() {
+        try {
+            for (RequeueRecord record : context.records().readAll()) {
+                Requeue requeue = new Requeue(context, record, AFTER_RESTART, _ -> {});
+                open.put(record.job().id(), requeue);
+                startThread(requeue, () -> {});
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot continue the handovers of Slurm jobs: " + e.getMessage(), e);
+        }
+    }
+
+    private void startThread(Requeue requeue, Runnable first) {
+        Thread.ofPlatform().daemon().name("requeue " + requeue.job().id()).start(() -> {
+            first.run();
+            requeue.run();
+            open.remove(requeue.job().id(), requeue);
+        });
+    }
+
+    private RequeueCheck check(Job job) throws OperatorException, IOException {
+        if (open.containsKey(job.id())) {
+            throw new OperatorException("not-now", "job " + job.id() + " is moving already");
+        }
+        return RequeueCheck.of(context.self(), job, context.jobs());
+    }
+
+    private SlurmNode roomOn(String node, Job job, RequeueCheck check) throws OperatorException, IOException {
+        SlurmNode room = check.nodesWithRoom(context.self()).get(SlurmController.slurmName(node));
+        if (room == null) {
+            throw RequeueCheck.refusal(job, "needs " + check.needs() + ", and Slurm has no such room on " + node);
+        }
+        return room;
+    }
+
+    private static Reason blocker(Exception obstacle) {
+        return Reason.blocker(
+                obstacle instanceof OperatorException known ? known.code() : Obstacle.SLURM.code(),
+                Failures.describe(obstacle));
+    }
+
+    @Override
+    public Predicate<String> possibleHomes(Job job) throws OperatorException {
+        if (!job.isOfSlurm()) {
+            return _ -> true;
+        }
+        try {
+            RequeueCheck check = check(job);
+            Set<String> names = check.nodesWithRoom(context.self()).keySet();
+            if (names.isEmpty()) {
+                throw RequeueCheck.refusal(
+                        job, "needs " + check.needs() + ", and Slurm has no such room on another node");
+            }
+            return node -> names.contains(SlurmController.slurmName(node));
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+    }
+
+    /** Consoles ask about all jobs without a node, again and again. These questions do not reach the controller. */
+    @Override
+    public Verdict explain(Job job, Optional<String> node, JobMoves.Options options) {
+        if (!job.isOfSlurm()) {
+            return context.moves().explain(job, node, options);
+        }
+        List<Reason> reasons = new ArrayList<>();
+        try {
+            if (node.isEmpty() && options.cause() != MoveCause.ORDER) {
+                BatchProxy unusedProxy = RequeueCheck.localChecks(context.self(), job, context.jobs());
+            } else {
+                RequeueCheck check = check(job);
+                reasons.addAll(check.warnings());
+                if (node.isPresent()) {
+                    SlurmNode unusedRoom = roomOn(node.get(), job, check);
+                }
+            }
+        } catch (OperatorException | IOException obstacle) {
+            return Verdict.of(List.of(blocker(obstacle)), 0, 0);
+        }
+        Verdict verdict = context.moves().explain(job, node, options);
+        reasons.addAll(verdict.reasons());
+        return Verdict.of(reasons, verdict.estimatedBytes(), verdict.estimatedPauseMillis())
+                .withTotalMillis(verdict.estimatedTotalMillis());
+    }
+
+    @Override
+    public MoveResult move(Job job, String node, JobMoves.Options options, Consumer<Reason> warnings)
+            throws OperatorException {
+        if (!job.isOfSlurm()) {
+            return context.moves().move(job, node, options, warnings);
+        }
+        Verdict verdict = explain(job, Optional.of(node), options);
+        if (!verdict.possible()) {
+            return new MoveResult.Refused(verdict.reasons().stream()
+                    .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                    .toList());
+        }
+        RequeueCheck check;
+        Requeue requeue;
+        try {
+            check = check(job); // again, because the examination can take seconds
+            requeue = new Requeue(context, check.firstRecord(job, node, roomOn(node, job, check)), options, warnings);
+        } catch (OperatorException | IOException obstacle) {
+            return new MoveResult.Refused(List.of(blocker(obstacle)));
+        }
+        open.put(job.id(), requeue);
+        startThread(requeue, () -> requeue.begin(check.slurmJob(), check.proxy()));
+        try {
+            MoveResult result = requeue.end().join();
+            open.remove(job.id(), requeue);
+            if (result.succeeded()) {
+                check.warnings().forEach(warnings);
+            }
+            return result;
+        } catch (CompletionException unfinished) {
+            throw (OperatorException) Objects.requireNonNull(unfinished.getCause());
+        }
+    }
+
+    /** Returns the proxy that waits for a job on this node. Waits up to 20 s for its start. */
+    public BatchProxy awaitProxy(Job job) throws IOException {
+        long deadline = System.nanoTime() + PROXY_TIMEOUT_NANOS;
+        do {
+            Optional<BatchProxy> proxy =
+                    BatchProxy.find(context.self(), job.slurmId(), job.uid()).filter(found -> found.awaits(job.id()));
+            if (proxy.isPresent()) {
+                return proxy.get();
+            }
+            LockSupport.parkNanos(PROXY_POLL_NANOS);
+        } while (System.nanoTime() - deadline < 0);
+        throw new IOException("Slurm has not started job " + job.slurmId() + " on " + context.self() + " within 20 s");
+    }
+
+    /** Returns the state of each open handover, by the id of its job in Fulcrum. */
+    public Map<String, String> states() {
+        Map<String, String> states = new TreeMap<>();
+        open.forEach((id, requeue) -> states.put(
+                id, requeue.trouble().isEmpty() ? NodeNeed.MOVING : "waits for Slurm: " + requeue.trouble()));
+        return states;
+    }
+
+    /** Returns what Slurm still has on this node, besides the given jobs of Fulcrum. */
+    public List<NodeNeed> otherNeeds(List<Job> known) {
+        SlurmWatch watch = context.watch();
+        if (!watch.isPresent()) {
+            return List.of();
+        }
+        Set<String> ids = Stream.concat(known.stream(), open.values().stream().map(Requeue::job))
+                .map(Job::slurmId)
+                .collect(Collectors.toSet());
+        List<NodeNeed> needs = new ArrayList<>();
+        watch.jobs().stream()
+                .filter(job ->
+                        !ids.contains(job.id()) && !job.processes("step_*").isEmpty())
+                .forEach(job -> needs.add(new NodeNeed(
+                        NodeNeed.Kind.JOB,
+                        Job.SLURM_PREFIX + job.id(),
+                        "runs without Fulcrum on this node; wait for its end, or cancel it")));
+        if (needs.isEmpty()
+                && ids.stream().allMatch(String::isEmpty)
+                && watch.node().map(node -> node.allocatedProcessors() > 0).orElse(true)) {
+            needs.add(new NodeNeed(
+                    NodeNeed.Kind.JOB,
+                    "",
+                    watch.node().isEmpty()
+                            ? "Slurm's controller has not answered yet"
+                            : "Slurm still has an allocation on this node"));
+        }
+        return needs;
+    }
+
+    /** Returns the need of a drained node on which Slurm may still start jobs. */
+    public Optional<NodeNeed> drainNeed() {
+        return context.watch()
+                .node()
+                .filter(node -> !node.isDrained())
+                .map(_ -> new NodeNeed(NodeNeed.Kind.JOB, "", NodeNeed.SLURM_OPEN));
+    }
+
+    @Override
+    public void close() {
+        open.values().forEach(Requeue::stop);
+    }
+}

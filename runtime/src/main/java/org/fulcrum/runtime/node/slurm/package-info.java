@@ -1,0 +1,8 @@
+/**
+ * A node beside Slurm (docs/slurm.md). {@link org.fulcrum.runtime.node.slurm.NodeSlurm} connects the parts. Only the
+ * watch and the handovers have threads that wait for Slurm's controller; the heartbeat never does.
+ */
+@NullMarked
+package org.fulcrum.runtime.node.slurm;
+
+import org.jspecify.annotations.NullMarked;

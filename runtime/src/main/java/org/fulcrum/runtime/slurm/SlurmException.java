@@ -1,0 +1,23 @@
+package org.fulcrum.runtime.slurm;
+
+import java.io.IOException;
+import java.util.regex.Pattern;
+
+/** A command of Slurm has failed. */
+public final class SlurmException extends IOException {
+    private static final long serialVersionUID = 1;
+    private static final Pattern REFUSAL = Pattern.compile("(?i)disabled|denied|only batch jobs");
+
+    SlurmException(String message) {
+        super(message);
+    }
+
+    /** Returns whether the controller has forbidden the command. After other failures, it may still carry it out. */
+    public boolean isRefusal() {
+        return REFUSAL.matcher(String.valueOf(getMessage())).find();
+    }
+
+    boolean mentions(String text) {
+        return String.valueOf(getMessage()).contains(text);
+    }
+}

@@ -1,0 +1,91 @@
+package org.fulcrum.runtime.slurm;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.linux.proc.KernelText;
+
+/**
+ * A node, as Slurm's controller reports it.
+ *
+ * @param states base state and flags, such as {@code MIXED} and {@code DRAIN}
+ * @param processors the processors that jobs can get
+ * @param freeBytes memory that Slurm has not allocated
+ * @param isExclusive whether only one user may have jobs on the node now
+ * @param reason why the node is drained or down; may be empty
+ */
+public record SlurmNode(
+        String name,
+        Set<String> states,
+        int processors,
+        int allocatedProcessors,
+        int threadsPerCore,
+        long memoryBytes,
+        long freeBytes,
+        boolean isExclusive,
+        Set<String> partitions,
+        Set<String> features,
+        String reason) {
+    private static final Set<String> CLOSED = Set.of("DRAIN", "DOWN", "FAIL", "MAINTENANCE", "MAINT");
+    private static final Set<String> UNUSABLE =
+            Set.of("NOT_RESPONDING", "POWERED_DOWN", "POWERING_DOWN", "FUTURE", "UNKNOWN");
+    private static final Pattern REASON = Pattern.compile(" Reason=(.*?)( \\[\\S+@\\S+]|$)");
+
+    /** Reads a line of {@code scontrol --oneliner show node}. */
+    public static SlurmNode parse(String line) {
+        Map<String, String> fields = new HashMap<>();
+        Pattern.compile("(?:^| )(\\w+)=(\\S*)")
+                .matcher(line)
+                .results()
+                .forEach(field -> fields.putIfAbsent(field.group(1), field.group(2)));
+        ToLongFunction<String> number =
+                key -> KernelText.number(fields.getOrDefault(key, "")).orElse(0);
+        long memoryMebibytes = number.applyAsLong("RealMemory") - number.applyAsLong("MemSpecLimit");
+        Matcher reason = REASON.matcher(line);
+        return new SlurmNode(
+                fields.getOrDefault("NodeName", ""),
+                words(fields.getOrDefault("State", "")),
+                (int) number.applyAsLong(fields.containsKey("CPUEfctv") ? "CPUEfctv" : "CPUTot"),
+                (int) number.applyAsLong("CPUAlloc"),
+                (int) Math.max(1, number.applyAsLong("ThreadsPerCore")),
+                memoryMebibytes << 20,
+                Math.max(0, memoryMebibytes - number.applyAsLong("AllocMem")) << 20,
+                !fields.getOrDefault("Owner", "N/A").equals("N/A"),
+                words(fields.getOrDefault("Partitions", "")),
+                words(fields.getOrDefault("ActiveFeatures", "").replace("(null)", "")),
+                reason.find() ? reason.group(1) : "");
+    }
+
+    /** Returns the names in a list or in an expression of features. */
+    static Set<String> words(String text) {
+        return Pattern.compile("[^\\w.=-]+")
+                .splitAsStream(text)
+                .filter(word -> !word.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether an administrator or a failure has taken the node out of service. */
+    public boolean isClosed() {
+        return states.stream().anyMatch(CLOSED::contains);
+    }
+
+    /** Returns whether the node is drained, or will be when its jobs have ended. */
+    public boolean isDrained() {
+        return states.contains("DRAIN");
+    }
+
+    /** Returns whether a job from another node could start on this node now. */
+    public boolean fits(SlurmJob job, SlurmNode from) {
+        return !isClosed()
+                && !isExclusive
+                && states.stream().noneMatch(UNUSABLE::contains)
+                && partitions.contains(job.partition())
+                && job.features().stream().filter(from.features::contains).allMatch(features::contains)
+                && processors - allocatedProcessors >= (job.isExclusive() ? processors : job.processors())
+                && freeBytes >= job.memoryBytes();
+    }
+}
