@@ -55,14 +55,29 @@ static int find_leaving_job(void)
 	return glob(pattern, GLOB_BRACE, NULL, &found) == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
+/*
+ * sbatch passes on the variables of the job that has called it. With them, the node would count this job as a part of
+ * that one. The node reads the variables of the last execve(2).
+ */
+static void drop_marks_of_submitter(char **argv)
+{
+	if (getenv("FULCRUM_JOB") != NULL && atoi(getenv("SLURM_TASK_PID") ?: "0") == getpid()) {
+		unsetenv("FULCRUM_JOB");
+		unsetenv("FULCRUM_HOME_NODE");
+		execv("/proc/self/exe", argv);
+	}
+}
+
 int main(int argc, char **argv)
 {
 	if (argc == 1 && getenv("SLURM_JOB_ID") != NULL)
 		return make_room();
 	if (argc == 2 && strcmp(argv[1], "leaving") == 0)
 		return find_leaving_job();
-	if (argc >= 3 && argv[1][0] == '/')
+	if (argc >= 3 && argv[1][0] == '/') {
+		drop_marks_of_submitter(argv);
 		proxy_run(argv[1], argv + 2);
+	}
 	fputs("usage: fulcrum-slurm leaving\n"
 	      "Succeeds while Fulcrum moves a job of the user away from this node. Use this in Slurm's Epilog.\n"
 	      "Slurm also starts this program as its Prolog, and in front of batch scripts; see slurm.md.\n",

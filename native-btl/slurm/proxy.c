@@ -23,7 +23,7 @@
 /* Fulcrum requeues a job into a reservation with this prefix and the job's id in Fulcrum. */
 #define RESERVATION_PREFIX "fulcrum-j-"
 
-enum { LAUNCHER_WORDS = 4, POLL_MILLIS = 250, ANSWER_TIMEOUT_MILLIS = 20000, ARRIVAL_TIMEOUT_SECONDS = 1800 };
+enum { LAUNCHER_WORDS = 5, POLL_MILLIS = 250, ANSWER_TIMEOUT_MILLIS = 20000, ARRIVAL_TIMEOUT_SECONDS = 1800 };
 enum { EXIT_CANNOT_EXECUTE = 126 };
 
 /* What the node reports about a job. */
@@ -51,7 +51,7 @@ static void prepare_command(char *interpreter, char **words)
 	command = calloc(LAUNCHER_WORDS + count + 3, sizeof(*command));
 	if (command == NULL)
 		err(EX_OSERR, "cannot start %s", words[0]);
-	next = mempcpy(command, (char *[]){"fulcrum-run", "--if-possible", "--home=here", "--", interpreter},
+	next = mempcpy(command, (char *[]){"fulcrum-run", "--if-possible", "--native", "--home=here", "--", interpreter},
 		       (LAUNCHER_WORDS + 1) * sizeof(*command));
 	if (*argument != '\0') {
 		*argument++ = '\0';

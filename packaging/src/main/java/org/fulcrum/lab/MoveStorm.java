@@ -18,7 +18,8 @@ import java.util.function.BooleanSupplier;
  * same pauses and the same targets.
  */
 public final class MoveStorm {
-    private static final Set<String> NORMAL_REFUSALS = Set.of("not-now", "there-already", "unknown-process");
+    private static final Set<String> NORMAL_REFUSALS =
+            Set.of("needs-home", "not-now", "there-already", "unknown-process");
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final int MAX_REFUSALS = 200;
     private static final long MAX_CANCEL_DELAY_NANOS = 300_000_000;
@@ -137,6 +138,8 @@ public final class MoveStorm {
             default -> {
                 if (varies && result.toString().contains("\"cancelled\"")) {
                     cancelledMoves++;
+                } else if (outcome.equals("rolled-back")) {
+                    recordRefusal(answer, result.getAsJsonArray("reasons").asList());
                 } else {
                     failedMoves.add(answer.toString());
                 }
@@ -145,8 +148,8 @@ public final class MoveStorm {
     }
 
     /**
-     * Records a refused move. A refusal is normal if the program has just ended or is already being moved. Then the
-     * next move is tried. After 200 refusals in a row, the move counts as failed.
+     * Records a refused move. A refusal is normal if the program has just ended, needs its home, or is already being
+     * moved. Then the next move is tried. After 200 refusals in a row, the move counts as failed.
      */
     private void recordRefusal(JsonObject answer, List<? extends JsonElement> reasons) {
         boolean passing = reasons.stream()

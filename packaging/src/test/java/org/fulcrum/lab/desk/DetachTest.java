@@ -79,6 +79,7 @@ class DetachTest {
                 console.menu("#lane-b .lane-name");
                 console.press("#site-attach");
                 console.read("#lane-b .site-badge", "attached");
+                savePictures(console, "real-attached"); // also takes the pointer off the map, so that cards may grow
                 until("n2 knows that b is attached", () -> attached(lab, "n2"));
                 until(
                         "the events name the person",

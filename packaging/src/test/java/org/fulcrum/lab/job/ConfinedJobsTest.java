@@ -68,6 +68,25 @@ class ConfinedJobsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"WAL, 0", "DELETE, 1"})
+    void databaseInScratchMovesOnlyIfSqliteAcceptsACopy(String mode, int status) throws IOException {
+        String script = """
+                /usr/bin/python3 -c "import os, sqlite3, tempfile, time
+                base = sqlite3.connect(tempfile.mkdtemp() + '/base', isolation_level=None)
+                base.execute('pragma journal_mode=MODE'); base.execute('create table t(x)'); open('ready', 'w')
+                while not os.path.exists('go'): time.sleep(0.05)
+                base.execute('insert into t values(7)'); print(*base.execute('select x from t'))"
+                """;
+        try (ScriptJob job = new ScriptJob(lab, script.replace("MODE", mode))) {
+            Lab.CommandResult move = job.migrate("n2");
+
+            assertEquals(status, move.status(), move.errors());
+            assertEquals(0, job.finish().status(), () -> job.text("out"));
+            assertEquals("(7,)", job.text("out"));
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "--unshare-net, namespaces",
         "--cap-add ALL, capabilities",

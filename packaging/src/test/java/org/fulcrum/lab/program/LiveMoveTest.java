@@ -134,7 +134,9 @@ class LiveMoveTest {
         }
 
         private String[] migrate(String... words) {
-            return Stream.concat(Stream.of("fulcrum", "migrate", Integer.toString(pid)), Stream.of(words))
+            return Stream.concat(
+                            Stream.of("env", "--default-signal", "fulcrum", "migrate", Integer.toString(pid)),
+                            Stream.of(words))
                     .toArray(String[]::new);
         }
 

@@ -60,6 +60,28 @@ class SignalOrderTest {
                 """);
     }
 
+    /** The stop signal starts a homecoming, which takes longer than the time until SIGCONT. */
+    @SecondTier
+    @Test
+    void programRunsAfterStopAndContinueDuringItsHomecoming() throws Exception {
+        SelfMovingScript.run(lab, """
+                import time
+                os.setpgid(0, 0)
+                ballast = b"x" * (600 << 20)
+                start, done = os.pipe(), os.pipe()
+                if os.fork() == 0:
+                    os.read(start[0], 1)
+                    os.kill(os.getppid(), signal.SIGTSTP)
+                    time.sleep(0.15)
+                    os.kill(os.getppid(), signal.SIGCONT)
+                    os.write(done[1], b"d")
+                    os._exit(0)
+                move("n2")
+                os.write(start[1], b"s")
+                os.read(done[0], 1)
+                """);
+    }
+
     /** A timer has at most one pending signal, which counts all its expirations. */
     @Test
     void pendingSignalOfTimerCountsExpirationsOnAllHosts() throws Exception {

@@ -44,6 +44,10 @@ final class BatchJob implements AutoCloseable {
                         + arguments);
     }
 
+    static boolean machineHasCgroupV1() {
+        return Files.exists(Path.of("/sys/fs/cgroup/freezer"));
+    }
+
     static String shell(Lab lab, String node, String script) {
         return lab.exec(node, TIMEOUT, "sh", "-c", script).requireSuccess().strip();
     }

@@ -24,12 +24,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves running batch jobs of a real Slurm from n1 to n2. The controller is on n3. */
 @SecondTier
+@EnabledIf(
+        value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
+        disabledReason = "a lab with Slurm requires cgroup v1")
 @Tag("lab")
 @Tag("runtime.slurm")
 @Tag("native-btl.slurm")
@@ -255,6 +259,19 @@ class SlurmHandoverTest {
         } finally {
             Files.writeString(settings, before);
             run("scontrol reconfigure");
+        }
+    }
+
+    @Test
+    void jobThatAJobHasSubmittedStaysSeparate() throws IOException {
+        String inner =
+                "sbatch --parsable -w n1 -o /dev/null --wrap 'touch runs; exec sleep 600' >inner; until [ -e runs ]; do sleep 0.1; done; ";
+        try (BatchJob job = new BatchJob(lab, "", inner + SCRIPT)) {
+            job.migrate("n2").requireSuccess();
+
+            assertEquals("1", BatchJob.shell(lab, "n1", "pgrep -cfx 'sleep 600'"));
+            run("scancel " + job.text("inner"));
+            assertEndsOn("n2", job);
         }
     }
 

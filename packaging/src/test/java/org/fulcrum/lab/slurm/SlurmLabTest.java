@@ -21,11 +21,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the lab with Slurm, and ranks that srun starts. */
 @SecondTier
+@EnabledIf(
+        value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
+        disabledReason = "a lab with Slurm requires cgroup v1")
 @Tag("lab")
 @Tag("native-btl.mpirun")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

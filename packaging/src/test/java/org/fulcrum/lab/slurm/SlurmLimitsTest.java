@@ -22,11 +22,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that guests and the processes of jobs stay within what a real Slurm allows. */
 @SecondTier
+@EnabledIf(
+        value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
+        disabledReason = "a lab with Slurm requires cgroup v1")
 @Tag("lab")
 @Tag("runtime.slurm")
 @Tag("native-btl.slurm")

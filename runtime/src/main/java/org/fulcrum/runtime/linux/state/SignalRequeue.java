@@ -1,11 +1,16 @@
 package org.fulcrum.runtime.linux.state;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCONT;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.SignalInfo;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
@@ -82,6 +87,27 @@ public final class SignalRequeue {
         return all;
     }
 
+    /**
+     * SIGCONT and the stop signals cancel each other, and the last one counts (POSIX, 2.4.1). So an older one must not
+     * be queued after a newer one that is pending now.
+     */
+    private ProcessImage withoutCancelled(ProcessImage image) {
+        long newer = ProcFs.statusMask(process.pid(), "ShdPnd");
+        boolean continues = (newer & Signals.bit(SIGCONT)) != 0;
+        boolean stops = IntStream.rangeClosed(1, Long.SIZE)
+                .anyMatch(signal -> (newer & Signals.bit(signal)) != 0 && Signals.stopsByDefault(signal));
+        UnaryOperator<List<byte[]>> filter = infos -> infos.stream()
+                .filter(info -> SignalInfo.signal(info) == SIGCONT
+                        ? !stops
+                        : !continues || !Signals.stopsByDefault(SignalInfo.signal(info)))
+                .toList();
+        return image.withSignalsAndThreads(
+                filter.apply(image.pending()),
+                image.threads().stream()
+                        .map(t -> t.withPending(filter.apply(t.pending())))
+                        .toList());
+    }
+
     /** Writes an empty table of queues over the data that mirrors have left in the scratch region. */
     public void clearTable() {
         write(new Table(0, TABLE_OFFSET + TABLE_BYTES));
@@ -104,7 +130,7 @@ public final class SignalRequeue {
      * @return whether there were any
      */
     public boolean putBack(ProcessImage image) {
-        ProcessImage merged = withCaught(image);
+        ProcessImage merged = withoutCancelled(withCaught(image));
         process.stash().clear();
         Table before = table();
         Table after = before;
@@ -203,7 +229,7 @@ public final class SignalRequeue {
      * {@link TracedProcess#enterWaitingLoop} puts them.
      */
     public void putBackWithoutScratch(ProcessImage image) {
-        ProcessImage merged = withCaught(image);
+        ProcessImage merged = withoutCancelled(withCaught(image));
         process.stash().clear();
         long at = bufferAddress(image);
         merged.pending().forEach(info -> queue(info, 0, at));

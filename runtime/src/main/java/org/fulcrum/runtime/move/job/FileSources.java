@@ -9,9 +9,13 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -44,6 +49,11 @@ final class FileSources {
     private static final long HASH_POLL_NANOS = 200_000_000;
     private static final String MEMFD = "/memfd:";
     private static final int MAX_NAME_CHARS = 249;
+
+    /** The header of a database with a rollback journal. SQLite compares its inode number before each transaction. */
+    private static final Pattern SQLITE_WITH_JOURNAL = Pattern.compile("(?s)SQLite format 3\\x00..\\x01");
+
+    private static final int SQLITE_START_BYTES = 19;
 
     private final UserAgent agent;
     private final FileHashes hashes;
@@ -169,6 +179,15 @@ final class FileSources {
                     file, inventory, Obstacle.OUTSIDER, "is a local file that a process outside the job uses too");
         }
         if (scratchPath.isPresent()) {
+            if (file.has(Use.OPEN) && file.has(Use.WRITTEN) && !file.isDeleted() && checksItsInode(file)) {
+                inventory
+                        .findings()
+                        .block(
+                                Obstacle.LOCAL_FILE,
+                                file.pid(),
+                                path
+                                        + " is an open database of SQLite, which refuses to write to a copy; keep it on shared storage, or use journal_mode=WAL");
+            }
             return new JobFile.Local(scratchPath.get());
         }
         if (isDirectory && hasPath && agent.call(Nr.ACCESS, path, W_OK) != 0) {
@@ -187,6 +206,19 @@ final class FileSources {
                                     + "; the open file is copied, but the job may fail to open it again");
         }
         return equal.<JobFile>map(JobFile.Equal::new).orElseGet(() -> copyOf(file));
+    }
+
+    private boolean checksItsInode(UsedFile file) {
+        if (file.status().type() != S_IFREG) {
+            return false;
+        }
+        try (DescriptorPool pool = new DescriptorPool()) {
+            ByteBuffer start = struct(SQLITE_START_BYTES);
+            RUNTIME.call(Nr.READ, pool.add(agent.tryReopen(file.fd(), O_RDONLY)), start, SQLITE_START_BYTES);
+            return SQLITE_WITH_JOURNAL
+                    .matcher(new String(head(start, SQLITE_START_BYTES), StandardCharsets.ISO_8859_1))
+                    .matches();
+        }
     }
 
     private JobFile copyOf(UsedFile file) {

@@ -178,16 +178,20 @@ final class Requeue {
             }
             store(record.with(RequeueRecord.Stage.DONE));
         }
-        Optional<SlurmJob> slurmJob = SlurmController.job(job.slurmId()).filter(found -> !found.isOver());
-        if (record.stage() == RequeueRecord.Stage.REQUEUING && advance(slurmJob)) {
+
+        if (record.stage() == RequeueRecord.Stage.REQUEUING && advance(livingJob())) {
             store(record.with(RequeueRecord.Stage.DONE));
             context.faults.reached(SlurmFaultPoint.SLURM_MOVED);
         }
         if (record.stage() == RequeueRecord.Stage.DONE) {
-            cleanUp(slurmJob);
+            cleanUp();
             return true;
         }
         return false;
+    }
+
+    private Optional<SlurmJob> livingJob() throws IOException {
+        return SlurmController.job(job.slurmId()).filter(found -> !found.isOver());
     }
 
     /** Returns true when the job is in its new allocation, or has ended in Slurm. */
@@ -328,12 +332,14 @@ final class Requeue {
         }
     }
 
-    private void cleanUp(Optional<SlurmJob> living) throws IOException {
+    private void cleanUp() throws IOException {
         interim.remove();
         if (!record.drainReason().isEmpty()) {
             SlurmController.drain(context.self, record.drainReason());
         }
         context.watch.undrainingJobs().remove(job.id());
+
+        Optional<SlurmJob> living = livingJob();
         if (living.isPresent() && living.get().reservation().equals(reservation)) {
             SlurmController.update(living.get(), "ReservationName=");
         }
