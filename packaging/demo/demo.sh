@@ -92,7 +92,7 @@ END"
 }
 
 console_there() {
-  on n1 fulcrum nodes --json | grep -q '"name" *: *"console'
+  on n1 fulcrum nodes --json | grep '"name" *: *"console' >/dev/null
 }
 
 start_console() {

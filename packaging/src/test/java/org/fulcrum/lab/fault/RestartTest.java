@@ -207,7 +207,8 @@ class RestartTest {
             configure("aggressiveness=9\n");
             CommandResult wrong = lab.fulcrum("n1", "reload");
             assertEquals(1, wrong.status());
-            assertTrue(wrong.errors().contains("aggressiveness = 9: must be 1 to 5"), wrong.errors());
+            assertTrue(
+                    wrong.errors().contains("aggressiveness: '9' is not allowed; it must be 1 to 5"), wrong.errors());
             assertEquals(
                     5,
                     lab.json("n1", "policy")

@@ -19,6 +19,8 @@ public final class LogEvent {
     public static final Marker NODE_RECORDING = MarkerFactory.getMarker("node.recording");
     public static final Marker CONFIG_RELOADED = MarkerFactory.getMarker("config.reloaded");
     public static final Marker CONFIG_REJECTED = MarkerFactory.getMarker("config.rejected");
+    public static final Marker CONFIG_SUSPECT = MarkerFactory.getMarker("config.suspect");
+    public static final Marker NODE_ALONE = MarkerFactory.getMarker("node.alone");
     public static final Marker POLICY_CHANGED = MarkerFactory.getMarker("policy.changed");
     public static final Marker MEMBER_APPEARED = MarkerFactory.getMarker("member.appeared");
     public static final Marker MEMBER_RESTARTED = MarkerFactory.getMarker("member.restarted");

@@ -10,9 +10,11 @@ import java.util.concurrent.CountDownLatch;
 import org.fulcrum.runtime.linux.proc.Niceness;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.cli.CommandTree;
+import org.fulcrum.runtime.node.cli.StandardStreams;
 import org.fulcrum.runtime.node.cli.setup.NodeRunner;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.config.ConfigException;
+import org.fulcrum.runtime.node.config.ConfigWarnings;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.config.ProgramDirectory;
@@ -30,7 +32,7 @@ public final class Main {
 
     /** Runs the command in the arguments, and ends the JVM with the exit status of the command. */
     public static void main(String[] args) {
-        System.exit(execute(args));
+        System.exit(StandardStreams.statusAfterOutput(execute(StandardStreams.useUtf8UnlessSet(args))));
     }
 
     static int execute(String[] args) {
@@ -45,6 +47,7 @@ public final class Main {
             LiveConfig liveConfig = LiveConfig.read(options.config());
             NodeConfig config = liveConfig.current();
             if (options.check()) {
+                ConfigWarnings.lines(options.config()).forEach(line -> out.println("warning: " + line));
                 return StartCheck.print(config, out) ? ExitStatus.DONE : ExitStatus.CONFIG;
             }
             DefaultPaths.createRunDirectory(config.runDirectory());
@@ -58,6 +61,7 @@ public final class Main {
             }
             CountDownLatch restart = CaughtSignal.listen(CaughtSignal.RESTART);
             Node node = start(liveConfig, credentials);
+            Thread.ofPlatform().daemon().name("configuration check").start(() -> ConfigWarnings.log(options.config()));
             ServiceState.ready("node " + config.name() + " of cluster " + config.cluster());
             restart.await();
             node.prepareRestart();

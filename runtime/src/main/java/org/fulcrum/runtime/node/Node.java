@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -25,6 +26,7 @@ import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.archive.PolledLosses;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.node.config.SeedCheck;
 import org.fulcrum.runtime.node.jobs.NodeJobs;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.FramedRequests;
@@ -83,6 +85,9 @@ public final class Node implements AutoCloseable {
      * the node leaves the cluster.
      */
     private static final long STOP_MILLIS = 3_600_000;
+
+    /** Time after its start at which a node reports that it has reached no seed. */
+    private static final int SEED_TIMEOUT_SECONDS = 8;
 
     private static final Duration STOP_LOG_INTERVAL = Duration.ofSeconds(2);
 
@@ -164,11 +169,18 @@ public final class Node implements AutoCloseable {
                     config.name(),
                     config.cluster(),
                     node.groupAddress());
+            CompletableFuture.delayedExecutor(SEED_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .execute(node::warnIfAlone);
             return node;
         } catch (IOException | RuntimeException failed) {
             membership.close();
             throw failed;
         }
+    }
+
+    private void warnIfAlone() {
+        SeedCheck.warning(config, membership.clusterState().rows())
+                .ifPresent(text -> LOG.warn(LogEvent.NODE_ALONE, "{}", text));
     }
 
     /** A port that is in use must not stop a node, because programs on other nodes may wait for it. */

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.platform;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ public record LocalUser(String name, int uid) {
     /** Returns the users of this machine; none if the file cannot be read. */
     public static List<LocalUser> all() {
         try {
-            return LINE.matcher(TextFile.read(Path.of("/etc/passwd")))
+            return LINE.matcher(TextFile.decode(Files.readAllBytes(Path.of("/etc/passwd"))))
                     .results()
                     .limit(MAX_USERS)
                     .map(line -> new LocalUser(line.group(1), Integer.parseInt(line.group(2))))

@@ -1,20 +1,48 @@
 package org.fulcrum.runtime.platform;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Objects;
 
 /** Reads text files as editors save them, and replaces them. */
 public final class TextFile {
+    private static final int MAX_BYTES = 1_000_000;
+
     private TextFile() {}
 
-    /** Returns the text of a file in UTF-8, in UTF-16 with a byte order mark, or else in Latin-1. Omits the mark. */
+    /** Returns the text of a file of at most 1 MB. Reads no more than that, also from a device or a pipe. */
     public static String read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw new FileSystemException(file.toString(), null, "it has more than 1 MB");
+            }
+            return decode(bytes);
+        }
+    }
+
+    /** Returns why a file cannot be read or written, without its name and without the name of a Java class. */
+    public static String cause(IOException failure) {
+        return switch (failure) {
+            case NoSuchFileException _ -> "no such file";
+            case AccessDeniedException _ -> "permission denied";
+            case FileSystemException other ->
+                Objects.requireNonNullElse(other.getReason(), "a part of the path is no directory");
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+
+    /** Decodes UTF-8, UTF-16 with a byte order mark, or else Latin-1. Omits the mark. */
+    public static String decode(byte[] bytes) {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
@@ -35,7 +36,7 @@ public final class AvailabilityFile {
         try {
             Properties properties = file.read();
             return new NodeAvailability(
-                    NodeAvailability.State.valueOf(file.value(properties, "state")),
+                    state(file.value(properties, "state").strip()),
                     file.value(properties, "reason"),
                     file.value(properties, "by"),
                     Instant.parse(file.value(properties, "since")),
@@ -56,6 +57,13 @@ public final class AvailabilityFile {
                     0,
                     List.of());
         }
+    }
+
+    private static NodeAvailability.State state(String word) throws IOException {
+        return Stream.of(NodeAvailability.State.values())
+                .filter(state -> state.name().equalsIgnoreCase(word))
+                .findFirst()
+                .orElseThrow(() -> new IOException("its state must be open, cordoned, draining or drained"));
     }
 
     /** Returns the stored options of {@code drain --jobs}; empty after all other orders. */

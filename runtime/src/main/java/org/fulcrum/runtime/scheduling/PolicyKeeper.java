@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
@@ -19,6 +20,7 @@ import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.balance.PartnerSettings;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.platform.TextFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,10 +38,13 @@ public final class PolicyKeeper {
     /** Max length of the policy. A message has room for 65,535 bytes of it. */
     private static final int MAX_TEXT_CHARS = 60_000;
 
+    private static final long RETRY_NANOS = 1_000_000_000;
+
     private final String self;
     private final Optional<PropertiesFile> file;
     private VersionedPolicy versionedPolicy;
     private Policy policy;
+    private Optional<String> saveFailure = Optional.empty();
     private volatile Parameters parameters;
     private volatile PartnerSites.Orders siteOrders = PartnerSites.Orders.NONE;
     private volatile Set<String> forbidden = Set.of();
@@ -67,11 +72,24 @@ public final class PolicyKeeper {
                     Long.parseLong(source.value(properties, "sinceMillis")),
                     source.value(properties, "policy")));
         } catch (IOException | IllegalArgumentException | InvalidLineException damaged) {
-            LOG.error(
-                    LogEvent.FILE_ERROR,
-                    "cannot read {}; using the configured policy until a member sends a newer one",
-                    source,
-                    damaged);
+            String cause = source + " cannot be read: "
+                    + switch (damaged) {
+                        case IOException failed -> TextFile.cause(failed);
+                        case NumberFormatException _ -> "version and sinceMillis must be numbers";
+                        default -> damaged.getMessage();
+                    };
+            LOG.error(LogEvent.FILE_ERROR, "automation is manual until this node gets a new policy, because {}", cause);
+            // Version 0 lets the policy of any other member replace this one.
+            Policy manual = manualPolicy();
+            apply(manual, new VersionedPolicy(0, "", cause, 0, manual.text()));
+        }
+    }
+
+    private Policy manualPolicy() {
+        try {
+            return policy.with("automation", "manual");
+        } catch (InvalidLineException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 
@@ -107,7 +125,7 @@ public final class PolicyKeeper {
 
     /** Replaces the configured policy. It applies only until somebody changes the policy of the cluster. */
     public synchronized void setInitial(Policy initial) {
-        if (versionedPolicy.version() == 0) {
+        if (versionedPolicy.version() == 0 && versionedPolicy.by().isEmpty()) {
             apply(initial, new VersionedPolicy(0, "", "", 0, initial.text()));
         }
     }
@@ -225,12 +243,40 @@ public final class PolicyKeeper {
         properties.setProperty("policy", versionedPolicy.text());
         try {
             file.get().write(properties, "The policy of the cluster; `fulcrum policy` shows and changes it.");
+            saveFailure = Optional.empty();
         } catch (IOException failed) {
-            LOG.error(
-                    LogEvent.FILE_ERROR,
-                    "cannot write {}; the policy applies, but will be lost at a restart",
-                    file.get(),
-                    failed);
+            if (saveFailure.isEmpty()) {
+                LOG.error(
+                        LogEvent.FILE_ERROR,
+                        "cannot write {}, trying again every second: {}",
+                        file.get(),
+                        TextFile.cause(failed));
+                Thread.startVirtualThread(this::saveUntilDone);
+            }
+            saveFailure = Optional.of(TextFile.cause(failed));
+        }
+    }
+
+    private void saveUntilDone() {
+        do {
+            LockSupport.parkNanos(RETRY_NANOS);
+        } while (!saveAgain());
+    }
+
+    private synchronized boolean saveAgain() {
+        if (saveFailure.isPresent()) {
+            save();
+        }
+        return saveFailure.isEmpty();
+    }
+
+    /** Throws the error {@code not-kept} if the present policy is not on the disk. */
+    public synchronized void requireStored() throws OperatorException {
+        if (saveFailure.isPresent()) {
+            throw new OperatorException(
+                    "not-kept",
+                    "the change applies, but node " + self + " cannot store it yet: " + saveFailure.get()
+                            + "; the node tries again every second, and a restart before that may undo the change");
         }
     }
 

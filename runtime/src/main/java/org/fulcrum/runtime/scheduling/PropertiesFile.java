@@ -2,11 +2,13 @@ package org.fulcrum.runtime.scheduling;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Properties;
+import org.fulcrum.runtime.platform.TextFile;
 
 /**
  * A small properties file in the state directory. Each write replaces the whole file atomically, so a reader gets
@@ -30,7 +32,7 @@ final class PropertiesFile {
      */
     Properties read() throws IOException {
         Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file)) {
+        try (Reader reader = new StringReader(TextFile.read(file))) {
             properties.load(reader);
         } catch (IllegalArgumentException malformed) {
             throw new IOException(file + " is damaged: " + malformed.getMessage(), malformed);

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.security;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
@@ -16,6 +15,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.fulcrum.runtime.platform.TextFile;
 
 /** Reads and writes keys and certificates in the PEM format of OpenSSL. */
 final class Pem {
@@ -52,7 +52,7 @@ final class Pem {
 
     private static List<Object> blocks(Path file, byte[] bytes) throws IOException {
         List<Object> blocks = new ArrayList<>();
-        String text = new String(bytes, StandardCharsets.UTF_8).replace("\uFEFF", "");
+        String text = TextFile.decode(bytes).replace("\uFEFF", "").replace("----------BEGIN", "-----\n-----BEGIN");
         try (PEMParser parser = new PEMParser(new StringReader(text))) {
             for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
                 blocks.add(block);

@@ -8,7 +8,7 @@ import org.fulcrum.runtime.core.balance.Cause;
  * Result of a run. The slowdown of a job is its time divided by its time alone on the fastest node.
  *
  * @param policy name of the policy
- * @param seconds time at which the last job ended, in seconds
+ * @param seconds time at which the last job ended, or else the scenario, in seconds
  * @param finished number of jobs that ended
  * @param unfinished number of jobs that did not end before the end of the scenario
  * @param meanSlowdown mean slowdown of the jobs
@@ -70,7 +70,7 @@ public record Outcome(
         for (SimProcess p : processes) {
             double alone = p.job.work() / fastest;
             double until = Double.isNaN(p.endedAt) ? scenario.settings().untilSeconds() : p.endedAt;
-            double slowdown = (until - p.job.startSeconds()) / alone;
+            double slowdown = Math.max(Double.isNaN(p.endedAt) ? 1 : 0, (until - p.job.startSeconds()) / alone);
             finished += Double.isNaN(p.endedAt) ? 0 : 1;
             sum += slowdown;
             worst = Math.max(worst, slowdown);
@@ -79,7 +79,7 @@ public record Outcome(
         int count = Math.max(1, processes.size());
         return new Outcome(
                 policy,
-                lastEnd,
+                finished < processes.size() ? scenario.settings().untilSeconds() : lastEnd,
                 finished,
                 jobs.size() - finished,
                 sum / count,

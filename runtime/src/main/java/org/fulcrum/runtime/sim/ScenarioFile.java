@@ -41,7 +41,8 @@ import org.fulcrum.runtime.core.balance.Parameters;
  *
  * NODES: {@code n1}, {@code n2..n6}, {@code n1,n3}, {@code site:NAME}, {@code all}. S: a time, such as {@code 90s}.
  * DRAW: a number, {@code uniform A B}, {@code exponential MEAN}, {@code pareto SHAPE MINIMUM}. Numbers can have units
- * (kB MB GB, ms s min h, %). They can be multiplied and divided, also by the variable: {@code 1800s/p}.
+ * (ms s m min h, %); a SIZE needs one (B kB MB GB, KiB MiB GiB, K M G). They can be multiplied and divided, also by the
+ * variable: {@code 1800s/p}.
  */
 public final class ScenarioFile {
     private static final int MAX_VALUES = 100;
@@ -101,7 +102,7 @@ public final class ScenarioFile {
         }
         List<Scenario> variants = new ArrayList<>();
         for (String value : values) {
-            double number = new Statement(varies + 1, value, Map.of()).quantity(name, 0, Double.MAX_VALUE);
+            double number = new Statement(varies + 1, value, Map.of()).anyQuantity(name);
             variants.add(readScenario(lines, Statement.format(number), Map.of(name, number)));
         }
         return new ScenarioFile(name, variants);

@@ -23,6 +23,10 @@ final class ScenarioReader {
     /** Work of one command of a script, in seconds. */
     private static final double COMMAND_SECONDS = 0.05;
 
+    /** The statements that a scenario can have only once. */
+    private static final Set<String> SETTINGS = Set.of("vary", "link", "noise", "beat", "gossip", "window", "until");
+
+    private final Map<String, Integer> linesOfSettings = new HashMap<>();
     private final List<Scenario.Node> nodes = new ArrayList<>();
     private final Map<String, Integer> numbers = new HashMap<>();
     private final Set<String> sites = new HashSet<>();
@@ -40,6 +44,10 @@ final class ScenarioReader {
 
     void read(Statement s) throws InvalidLineException {
         String verb = s.word("a statement");
+        Integer earlier = SETTINGS.contains(verb) ? linesOfSettings.put(verb, s.line()) : null;
+        if (earlier != null) {
+            throw s.error("line " + earlier + " has '" + verb + "' already; remove one of them");
+        }
         switch (verb) {
             case "vary" -> s.rest();
             case "nodes" -> nodes(s);
@@ -47,7 +55,7 @@ final class ScenarioReader {
             case "jobs" -> demand(s, false);
             case "arrivals" -> demand(s, true);
             case "at" -> change(s);
-            case "link" -> link = s.quantity("link", 1, 1e15);
+            case "link" -> link = s.size("link", 1, 1e15);
             case "noise" -> noise = s.quantity("noise", 0, 0.9);
             case "beat" -> beat = s.quantity("beat", 0.01, 3600);
             case "gossip" -> tables = gossip(s);
@@ -95,12 +103,12 @@ final class ScenarioReader {
         String site = "";
         int spread = 0;
         while (s.hasMore()) {
-            String key = s.word("a property");
+            String key = s.property();
             switch (key) {
                 case "sites" -> spread = Math.max(1, s.count("number of sites", MAX_NODES));
                 case "cores" -> cores = s.quantity("cores", 1, 1024);
                 case "speed" -> speed = s.quantity("speed", 0, 1000);
-                case "memory" -> memory = s.quantity("memory", 1e6, 1e15);
+                case "memory" -> memory = s.size("memory", 1e6, 1e15);
                 case "claims" -> claims = s.quantity("claims", 0, 1000);
                 case "site" -> site = s.word("the name of a site");
                 default ->
@@ -162,17 +170,17 @@ final class ScenarioReader {
         boolean script = false;
         boolean bestHome = false;
         while (s.hasMore()) {
-            String key = s.word("a property");
+            String key = s.property();
             switch (key) {
                 case "length" -> length = s.distribution("length", 1e-3);
                 case "cpu" -> cpu = s.distribution("cpu", 1e-3);
-                case "memory" -> memory = s.distribution("memory", 0);
+                case "memory" -> memory = s.sizes("memory");
                 case "io" -> io = s.distribution("io", 0);
                 case "user" -> user = s.word("a user's name");
                 case "class" -> kind = kind(s);
                 case "leaves" -> leaves = true;
                 case "forks" -> forks = s.quantity("forks", 1e-3, MAX_SECONDS);
-                case "libraries" -> libraries = (long) s.quantity("libraries", 0, 1e15);
+                case "libraries" -> libraries = (long) s.size("libraries", 0, 1e15);
                 case "script" -> script = true;
                 case "home" -> {
                     s.expect("best");
@@ -243,7 +251,7 @@ final class ScenarioReader {
         if (kind == Scenario.ChangeKind.SPEED || kind == Scenario.ChangeKind.BACKGROUND) {
             value = s.quantity(word, 0, 1e6);
         } else if (kind == Scenario.ChangeKind.MEMORY) {
-            value = s.quantity(word, 0, 1e15);
+            value = s.size(word, 0, 1e15);
         }
         if (s.hasMore()) {
             s.expect("again");

@@ -1,29 +1,38 @@
 package org.fulcrum.runtime.sim;
 
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.fulcrum.runtime.core.balance.InvalidLineException;
+import org.jspecify.annotations.Nullable;
 
 /** One line of a scenario. The methods read its words one after the other. Errors contain the line number. */
 final class Statement {
-    private static final Map<String, Double> UNITS = Map.ofEntries(
-            Map.entry("kB", 1e3),
-            Map.entry("MB", 1e6),
-            Map.entry("GB", 1e9),
-            Map.entry("kB/s", 1e3),
-            Map.entry("MB/s", 1e6),
-            Map.entry("GB/s", 1e9),
-            Map.entry("ms", 1e-3),
-            Map.entry("s", 1.0),
-            Map.entry("min", 60.0),
-            Map.entry("h", 3600.0),
-            Map.entry("%", 0.01));
+    private static final Map<String, Double> UNITS =
+            Map.of("ms", 1e-3, "s", 1.0, "m", 60.0, "min", 60.0, "h", 3600.0, "%", 0.01);
+
+    /** A unit of bytes, or of bytes per second. A single letter is a power of 1024, as for Slurm and systemd. */
+    private static final Pattern SIZE_UNIT = Pattern.compile("(?:([KMGT])|(?i:([kmgt])?(i)?b))(?:/s)?");
 
     private final int line;
     private final List<String> words;
     private final Map<String, Double> variables;
+    private final Set<String> properties = new HashSet<>();
     private int next;
+
+    /** What the next number must be. */
+    private Dimension dimension = Dimension.OTHER;
+
+    private enum Dimension {
+        SIZE,
+        OTHER,
+        ANY
+    }
 
     Statement(int line, String text, Map<String, Double> variables) {
         this.line = line;
@@ -48,6 +57,37 @@ final class Statement {
             throw error(name + " is missing at the end of the line");
         }
         return words.get(next++);
+    }
+
+    /** Reads the name of a property that this line has not set yet. */
+    String property() throws InvalidLineException {
+        String name = word("a property");
+        if (!properties.add(name)) {
+            throw error("'" + name + "' stands twice in this line; remove one of them");
+        }
+        return name;
+    }
+
+    /** Reads a number of bytes, which needs a unit. */
+    double size(String name, double min, double max) throws InvalidLineException {
+        dimension = Dimension.SIZE;
+        double bytes = quantity(name, min, max);
+        dimension = Dimension.OTHER;
+        return bytes;
+    }
+
+    /** Reads a distribution of sizes. */
+    Distribution sizes(String name) throws InvalidLineException {
+        dimension = Dimension.SIZE;
+        Distribution bytes = distribution(name, 0);
+        dimension = Dimension.OTHER;
+        return bytes;
+    }
+
+    /** Reads the value of a variable, which may have any unit. */
+    double anyQuantity(String name) throws InvalidLineException {
+        dimension = Dimension.ANY;
+        return quantity(name, 0, Double.MAX_VALUE);
     }
 
     /** Returns all remaining words. */
@@ -92,13 +132,37 @@ final class Statement {
 
     private double quantity(String word, String name) throws InvalidLineException {
         double value = 1;
+        boolean isSize = false;
+        boolean hasVariable = false;
         for (String factor : word.split("(?=[*/](?!s))", -1)) {
             boolean divides = factor.startsWith("/");
             String literal = divides || factor.startsWith("*") ? factor.substring(1) : factor;
             double number = factor(literal, name);
             value = divides ? value / number : value * number;
+            hasVariable |= variables.containsKey(literal);
+            isSize |= !variables.containsKey(literal) && sizeScale(unitOf(literal)) != null;
+        }
+        if (dimension == Dimension.SIZE && !isSize && !hasVariable && value != 0) {
+            throw error("%s: '%s' needs a unit of size, such as MB or GiB".formatted(name, word));
+        }
+        if (dimension == Dimension.OTHER && isSize) {
+            throw error("%s cannot be the size '%s'".formatted(name, word));
         }
         return value;
+    }
+
+    private static String unitOf(String text) {
+        return text.replaceFirst("^[^A-Za-z%]*", "");
+    }
+
+    private static @Nullable Double sizeScale(String unit) {
+        Matcher size = SIZE_UNIT.matcher(unit);
+        if (!size.matches()) {
+            return null;
+        }
+        String prefix = size.group(1) != null ? size.group(1) : size.group(2);
+        int power = prefix == null ? 0 : 1 + "KMGT".indexOf(prefix.toUpperCase(Locale.ROOT));
+        return Math.pow(size.group(1) != null || size.group(3) != null ? 1024 : 1000, power);
     }
 
     private double factor(String text, String name) throws InvalidLineException {
@@ -106,9 +170,9 @@ final class Statement {
         if (variable != null) {
             return variable;
         }
-        String number = text.replaceFirst("[A-Za-z%].*", "");
-        String unit = text.substring(number.length());
-        Double scale = unit.isEmpty() ? Double.valueOf(1) : UNITS.get(unit);
+        String unit = unitOf(text);
+        String number = text.substring(0, text.length() - unit.length());
+        Double scale = unit.isEmpty() ? Double.valueOf(1) : UNITS.containsKey(unit) ? UNITS.get(unit) : sizeScale(unit);
         try {
             if (number.isEmpty()) {
                 throw error("%s must be a number, not '%s'".formatted(name, text));
@@ -140,7 +204,10 @@ final class Statement {
             }
             case "pareto" -> {
                 next++;
+                Dimension ofValues = dimension;
+                dimension = Dimension.OTHER;
                 double shape = quantity("shape of " + name, 0.1, 100);
+                dimension = ofValues;
                 yield new Distribution.Pareto(shape, quantity("min " + name, 1e-9, max));
             }
             default -> new Distribution.Fixed(quantity(name, min, max));

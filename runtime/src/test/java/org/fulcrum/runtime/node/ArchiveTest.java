@@ -118,7 +118,13 @@ class ArchiveTest {
             assertTrue(cluster.verb("n1", "events", "--csv", "--kind", "drain,policy", "--node", "n2", "--since", "1h")
                     .out()
                     .contains(System.getProperty("user.name") + "@n1,false,'=fan,done"));
-            assertEquals(2, cluster.verb("n1", "events", "--since", "yesterday").status());
+            assertEquals(2, cluster.verb("n1", "events", "--since", "lately").status());
+            assertEquals(
+                    cluster.verb("n1", "events", "--kind", "drain", "--node", "n2")
+                            .out(),
+                    cluster.verb("n1", "events", "--kind", "drain", "--node", "N2,n77", "--since", "yesterday")
+                            .out());
+            assertTrue(cluster.verb("n1", "events", "--node", "n77").err().contains("no node is called n77"));
             assertEquals(List.of(), console.snapshot().losses());
         }
     }

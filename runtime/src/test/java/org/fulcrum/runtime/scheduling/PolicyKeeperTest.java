@@ -1,11 +1,14 @@
 package org.fulcrum.runtime.scheduling;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
@@ -77,9 +80,31 @@ class PolicyKeeperTest {
     }
 
     @Test
-    void damagedFileIsIgnored() throws Exception {
+    void damagedFileMeansManual() throws Exception {
         Files.createDirectories(directory.resolve("n1"));
         Files.writeString(directory.resolve("n1/policy.properties"), "version=many\n");
-        assertEquals(0, keeper("n1").snapshot().version());
+        PolicyKeeper keeper = keeper("n1");
+        keeper.setInitial(Policy.NONE);
+
+        assertEquals(
+                List.of(0L, "manual"),
+                List.of(keeper.snapshot().version(), keeper.snapshot().automation()));
+        assertTrue(keeper.snapshot().toString().contains("policy.properties cannot be read"));
+    }
+
+    @Test
+    void changeIsStoredWhenTheDiskAcceptsIt() throws Exception {
+        Path obstacle = Files.createDirectories(directory.resolve("n1/policy.properties.new"));
+        PolicyKeeper keeper = keeper("n1");
+        keeper.changeForbidden("eve", true, "root@n1");
+        assertEquals(
+                "not-kept",
+                assertThrows(OperatorException.class, keeper::requireStored).code());
+
+        Files.delete(obstacle);
+
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> keeper("n1").forbidden().contains("eve"));
+        keeper.requireStored();
     }
 }

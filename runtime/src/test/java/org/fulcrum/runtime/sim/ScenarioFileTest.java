@@ -23,7 +23,7 @@ class ScenarioFileTest {
         ScenarioFile file = ScenarioFile.parse("""
                 vary p 1 4
                 nodes 2 cores 4 memory 1.5GB
-                jobs 4*p on n1,n2 length 1h/p memory 20%  # 0.2 bytes
+                jobs 4*p on n1,n2 length 1h/p memory 20%*1MB  # 200 kB
                 link 100MB/s
                 noise 10%
                 """);
@@ -67,7 +67,7 @@ class ScenarioFileTest {
             balance hysteresis 0            | line 2: hysteresis is 0.0; it must lie between
             until 5 6                       | line 2: unexpected '6' at the end of the line
             gossip slow                     | line 2: gossip must be real or fast, not 'slow'
-            at 3 memory n1 -4               | line 2: memory is -4; it must lie between
+            at 3 memory n1 -4MB             | line 2: memory is -4MB; it must lie between
             until 5                         | line 2: the scenario has neither jobs nor arrivals
             """)
     void invalidLineIsReportedWithNumberAndReason(String line, String message) {

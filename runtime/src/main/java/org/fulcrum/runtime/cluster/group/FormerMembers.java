@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.cluster.group;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -34,7 +33,7 @@ public final class FormerMembers {
     /** Returns the stored members, the most recently seen first. A missing or damaged file has no members. */
     public synchronized List<Seed> read() {
         try {
-            List<String> lines = Files.readAllLines(file);
+            List<String> lines = TextFile.read(file).lines().toList();
             return lines.indexOf(heading) != 0
                     ? List.of()
                     : lines.stream()

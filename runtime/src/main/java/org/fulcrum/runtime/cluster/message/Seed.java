@@ -13,10 +13,14 @@ public record Seed(String host, int port) {
     public static final int DEFAULT_PORT = 7800;
 
     /**
-     * Parses {@code host}, {@code host[port]} or {@code host:port}. Returns empty if the text has none of these forms.
+     * Parses {@code host}, {@code host[port]}, {@code host:port} or {@code [IPv6]:port}. Returns empty if the text has
+     * none of these forms.
      */
     public static Optional<Seed> parse(String word, int defaultPort) {
-        String text = word.replaceFirst("^([^:]*):([^:]*)$", "$1[$2]"); // an IPv6 address has at least two colons
+        // An IPv6 address has at least two colons.
+        String text = word.replaceFirst("^([^:]*):([^:]*)$", "$1[$2]")
+                .replaceFirst("^\\[([0-9A-Fa-f:.]+)]:([0-9]+)$", "$1[$2]")
+                .replaceFirst("^\\[([0-9A-Fa-f:.]+)]$", "$1");
         int bracket = text.indexOf('[');
         if (bracket < 0) {
             return isHost(text) ? Optional.of(new Seed(text, defaultPort)) : Optional.empty();

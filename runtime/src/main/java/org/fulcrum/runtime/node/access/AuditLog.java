@@ -7,6 +7,8 @@ import com.google.gson.JsonPrimitive;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -46,6 +49,12 @@ public final class AuditLog {
     private static final int MAX_TEXT_CHARS = 400;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT);
+
+    /** Earlier releases have appended an event to a line that was cut off. */
+    private static final Pattern EVENT_START = Pattern.compile("(?=\\{\"version\":\\d+,\"time\":\")");
+
+    /** Events, and the number of damaged lines among them. */
+    public record Excerpt(List<JsonObject> events, int damagedLines) {}
 
     private final Path file;
     private final long maxBytes;
@@ -118,7 +127,18 @@ public final class AuditLog {
             Files.createDirectories(file.resolveSibling(""));
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
-        Files.write(file, (line + "\n").getBytes(StandardCharsets.UTF_8), StandardOpenOption.APPEND);
+        Files.write(
+                file,
+                ((endsInLine() ? "\n" : "") + line + "\n").getBytes(StandardCharsets.UTF_8),
+                StandardOpenOption.APPEND);
+    }
+
+    /** Returns whether a crash or a full disk has cut off the last line. */
+    private boolean endsInLine() throws IOException {
+        try (FileChannel in = FileChannel.open(file)) {
+            ByteBuffer last = ByteBuffer.allocate(1);
+            return in.size() > 0 && in.read(last, in.size() - 1) == 1 && last.get(0) != '\n';
+        }
     }
 
     private Path fileOfAge(int age) {
@@ -129,13 +149,13 @@ public final class AuditLog {
      * Returns the latest events in the two newest files, the oldest event first. Operators and administrators see all
      * events. Other callers see their own requests and those for their programs.
      */
-    public List<JsonObject> latest(int count, Caller reader) throws IOException {
+    public Excerpt latest(int count, Caller reader) throws IOException {
         String name = PlainText.ofJson(new JsonPrimitive(reader.name()).toString());
         Deque<String> lines = new ArrayDeque<>();
         for (Path part : Stream.of(fileOfAge(1), file).filter(Files::exists).toList()) {
             try (BufferedReader in =
                     new BufferedReader(new InputStreamReader(Files.newInputStream(part), StandardCharsets.UTF_8))) {
-                for (String line = in.readLine(); line != null; line = in.readLine()) {
+                for (String line : (Iterable<String>) in.lines().flatMap(EVENT_START::splitAsStream)::iterator) {
                     // Quotes within values are escaped, so only the real fields can match.
                     if (reader.role().includes(Role.OPERATOR)
                             || line.contains(",\"caller\":" + name)
@@ -148,7 +168,9 @@ public final class AuditLog {
                 }
             }
         }
-        return lines.stream().flatMap(AuditLog::parse).toList();
+        List<JsonObject> events = lines.stream().flatMap(AuditLog::parse).toList();
+        return new Excerpt(
+                events, (int) lines.stream().filter(line -> !line.isBlank()).count() - events.size());
     }
 
     /** Skips a line that a crash or a full disk has cut off. */

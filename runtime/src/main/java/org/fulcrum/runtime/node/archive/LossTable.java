@@ -31,8 +31,9 @@ final class LossTable extends LossSource {
     LossTable(Path stateDirectory) {
         file = stateDirectory.resolve("losses");
         try {
-            List<String> lines =
-                    Files.exists(file) ? TextFile.read(file).lines().toList() : List.of();
+            List<String> lines = Files.exists(file)
+                    ? TextFile.decode(Files.readAllBytes(file)).lines().toList()
+                    : List.of();
             if (lines.indexOf(FORMAT) == 0) {
                 lines.stream()
                         .skip(1)

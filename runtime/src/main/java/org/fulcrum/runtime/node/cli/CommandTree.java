@@ -55,7 +55,7 @@ public final class CommandTree {
                 "",
                 "For details about a verb, run fulcrum VERB --help.",
                 "fulcrum console opens the console, if the package fulcrum-console is installed.",
-                "Exit status: 0 done, 1 refused or rolled back, 2 wrong usage, 69 no local node."
+                "Exit status: 0 done, 1 refused or rolled back, 2 wrong usage, 69 no local node, 74 output not written."
             })
     private static final class Root {}
 
@@ -128,7 +128,7 @@ public final class CommandTree {
         CommandLine root = new CommandLine(new Root());
         verbs.forEach(verb -> root.addSubcommand(verb.get()));
         addVersion(root);
-        root.setUsageHelpWidth(120).setCaseInsensitiveEnumValuesAllowed(true);
+        root.setExpandAtFiles(false).setUsageHelpWidth(120).setCaseInsensitiveEnumValuesAllowed(true);
         root.setParameterExceptionHandler((wrong, args) -> usage(wrong));
         root.setExecutionExceptionHandler((failed, command, parsed) -> {
             command.getErr().println("fulcrum: " + failed.getMessage());

@@ -3,8 +3,6 @@ package org.fulcrum.runtime.node.config;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
-import java.io.Reader;
-import java.io.StringReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -18,14 +16,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.Properties;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeature;
 import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.api.connection.ConnectionSettings;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.Seed;
@@ -33,7 +30,9 @@ import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
+import org.fulcrum.runtime.platform.Durations;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.platform.NearestWord;
 import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.fulcrum.runtime.platform.TextFile;
 import org.fulcrum.runtime.security.KeySource;
@@ -87,6 +86,7 @@ public final class ConfigFile {
             "people.viewer",
             "audit.file");
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
+    private static final int MAX_SHOWN_CHARS = 100;
     private static final int MIN_TIMEOUT_SECONDS = 10;
     private static final int MAX_TIMEOUT_SECONDS = 86_400;
     private static final String DECIMAL = "[0-9]{1,6}(\\.[0-9]{1,6})?";
@@ -94,11 +94,11 @@ public final class ConfigFile {
     private static final Set<String> RESERVED_NAMES = Set.of("home", "best");
 
     private final Path file;
-    private final Properties properties;
+    private final ConfigEntries entries;
 
-    private ConfigFile(Path file, Properties properties) {
+    private ConfigFile(Path file, ConfigEntries entries) {
         this.file = file;
-        this.properties = properties;
+        this.entries = entries;
     }
 
     /** Reads and checks the file. */
@@ -111,7 +111,7 @@ public final class ConfigFile {
         try {
             return of(file, TextFile.read(file));
         } catch (IOException unreadable) {
-            throw new ConfigException(file, "cannot be read: " + unreadable);
+            throw new ConfigException(file, "cannot be read: " + TextFile.cause(unreadable));
         }
     }
 
@@ -121,37 +121,32 @@ public final class ConfigFile {
     }
 
     private static ConfigFile of(Path file, String text) throws ConfigException {
-        Properties properties = new Properties();
-        try (Reader reader = new StringReader(text)) {
-            properties.load(reader);
-        } catch (IOException | IllegalArgumentException unreadable) {
-            throw new ConfigException(file, "cannot be read: " + unreadable);
-        }
-        return new ConfigFile(file, properties);
+        return new ConfigFile(file, ConfigEntries.parse(file, text));
     }
 
     /** Returns the values of the keys that the file sets. */
     Map<String, String> values() {
-        return properties.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, key -> value(key, "")));
+        return entries.all().stream()
+                .collect(Collectors.toMap(ConfigEntries.Entry::key, ConfigEntries.Entry::value, (_, last) -> last));
     }
 
     NodeConfig config() throws ConfigException {
-        for (String key : properties.stringPropertyNames()) {
-            if (!KEYS.contains(key)) {
+        for (ConfigEntries.Entry entry : entries.all()) {
+            if (!KEYS.contains(entry.key())) {
                 throw new ConfigException(
                         file,
-                        key,
-                        value(key, ""),
-                        "removed or corrected; known keys are "
-                                + String.join(", ", KEYS.stream().sorted().toList()));
+                        entry.line(),
+                        PlainText.shortened(entry.key(), MAX_SHOWN_CHARS) + ": unknown key; "
+                                + NearestWord.among(KEYS, entry.key())
+                                        .map(near -> "did you mean " + near + "?")
+                                        .orElse("known keys are " + String.join(", ", new TreeSet<>(KEYS))));
             }
         }
         List<Seed> seeds = seeds("seeds", Seed.DEFAULT_PORT);
         String address = bindAddress(seeds);
         String cluster = matching("cluster.name", "fulcrum", NAME, "letters, digits, '.', '_', '-', at most 63");
         if (RESERVED_SITES.contains(cluster)) {
-            throw new ConfigException(
-                    file, "cluster.name", cluster, "another name, because `fulcrum site detach` uses this word");
+            throw wrong("cluster.name", cluster, "another name, because `fulcrum site detach` uses this word");
         }
         return new NodeConfig(
                 name(),
@@ -160,22 +155,20 @@ public final class ConfigFile {
                 port("cluster.port", Seed.DEFAULT_PORT),
                 port("stream.port", Seed.DEFAULT_PORT + 1),
                 seeds,
-                Path.of(value("run.directory", DefaultPaths.runDirectory().toString())),
-                Path.of(value("state.directory", DefaultPaths.stateDirectory().toString())),
+                path("run.directory").orElse(DefaultPaths.runDirectory()),
+                path("state.directory").orElse(DefaultPaths.stateDirectory()),
                 isObserver(),
-                matching("warm.up", "yes", "yes|no", "yes or no").equals("yes"),
+                isOn("warm.up", true, "yes or no"),
                 speed(),
                 cpuHide(),
                 kernelHide(),
                 policy(),
                 partners(cluster),
-                matching("site.public", "no", "yes|no", "yes or no").equals("yes"),
+                isOn("site.public", false, "yes or no"),
                 gateway(address),
                 new NodeConfig.StopRules(
-                        matching("stop.guests", "move", "move|home", "move or home")
-                                .equals("move"),
-                        matching("stop.own", "home", "home|stay", "home or stay")
-                                .equals("stay")),
+                        word("stop.guests", "move", "move|home", "move or home").equals("move"),
+                        word("stop.own", "home", "home|stay", "home or stay").equals("stay")),
                 path("record.directory"),
                 jobRules(),
                 security(),
@@ -183,30 +176,32 @@ public final class ConfigFile {
                 new OutageTimeouts(
                         seconds("timeout.peer", OutageTimeouts.DEFAULT.peer()),
                         seconds("timeout.reconnect", OutageTimeouts.DEFAULT.reconnect())),
-                matching("slurm.moves", "allocation", "allocation|site", "allocation or site")
+                word("slurm.moves", "allocation", "allocation|site", "allocation or site")
                         .equals("site"));
     }
 
     private Duration seconds(String key, Duration defaultValue) throws ConfigException {
-        String expected = "a number of seconds from " + MIN_TIMEOUT_SECONDS + " to " + MAX_TIMEOUT_SECONDS;
-        String text = matching(key, Long.toString(defaultValue.toSeconds()), "[0-9]{1,9}", expected);
-        int seconds = Integer.parseInt(text);
+        String expected = "a number of seconds from " + MIN_TIMEOUT_SECONDS + " to " + MAX_TIMEOUT_SECONDS
+                + ", or a time such as 5m";
+        String text = value(key, Long.toString(defaultValue.toSeconds()));
+        long seconds = Durations.parse(text.matches("[0-9]+") ? text + "s" : text)
+                .filter(time -> time.toMillisPart() == 0)
+                .map(Duration::toSeconds)
+                .orElse(0L);
         if (seconds < MIN_TIMEOUT_SECONDS || seconds > MAX_TIMEOUT_SECONDS) {
-            throw new ConfigException(file, key, text, expected);
+            throw wrong(key, text, expected);
         }
         return Duration.ofSeconds(seconds);
     }
 
     private Optional<InetSocketAddress> metrics(String bindAddress) throws ConfigException {
-        if (matching("metrics.port", "off", "off|[1-9][0-9]*", "a TCP port or off")
-                .equals("off")) {
+        if (word("metrics.port", "off", "off|[1-9][0-9]*", "a TCP port or off").equals("off")) {
             return Optional.empty();
         }
         InetSocketAddress address =
                 new InetSocketAddress(value("metrics.address", bindAddress), port("metrics.port", 0));
         if (address.isUnresolved()) {
-            throw new ConfigException(
-                    file, "metrics.address", address.getHostString(), "an IP address of this machine");
+            throw wrong("metrics.address", address.getHostString(), "an IP address of this machine");
         }
         return Optional.of(address);
     }
@@ -214,23 +209,22 @@ public final class ConfigFile {
     private SecuritySettings security() throws ConfigException {
         Map<Role, List<String>> roles = new EnumMap<>(SecuritySettings.DEFAULT.roles());
         roles.replaceAll((role, defaults) ->
-                properties.containsKey("people." + role.word()) ? words("people." + role.word()) : defaults);
+                entries.get("people." + role.word()).isPresent() ? words("people." + role.word()) : defaults);
         return new SecuritySettings(
                 keySource(),
                 path("tls.sites").orElse(SecuritySettings.DEFAULT.sitesDirectory()),
-                matching("stream.protection", "sites", "sites|all", "sites or all")
-                        .equals("all"),
+                word("stream.protection", "sites", "sites|all", "sites or all").equals("all"),
                 roles,
                 path("audit.file"));
     }
 
     private Optional<KeySource> keySource() throws ConfigException {
-        if (matching("security", "on", "on|off", "on or off").equals("off")) {
-            matching("stream.protection", "sites", "sites", "removed, because security=off encrypts nothing");
+        if (!isOn("security", true, "on or off")) {
+            word("stream.protection", "sites", "sites", "removed, because security=off encrypts nothing");
             return Optional.of(new KeySource.None());
         }
         if (Stream.of("tls.certificate", "tls.key", "tls.ca")
-                .allMatch(key -> path(key).isEmpty())) {
+                .allMatch(key -> value(key, "").isEmpty())) {
             return path("cluster.key").map(KeySource.KeyFile::new);
         }
         matching("cluster.key", "", "", "removed, because tls.certificate, tls.key and tls.ca replace it");
@@ -238,16 +232,22 @@ public final class ConfigFile {
     }
 
     private Path pemFile(String key) throws ConfigException {
-        return Path.of(matching(key, "", ".+", "a PEM file; set tls.certificate, tls.key and tls.ca together"));
+        return path(key)
+                .orElseThrow(() -> wrong(key, "", "a PEM file; set tls.certificate, tls.key and tls.ca together"));
     }
 
-    private Optional<Path> path(String key) {
-        return Optional.of(value(key, "")).filter(text -> !text.isEmpty()).map(Path::of);
+    /** Removes quotes around a path. A node cannot know whose home directory {@code ~} means. */
+    private Optional<Path> path(String key) throws ConfigException {
+        String text = value(key, "").replaceFirst("^([\"'])(.*)\\1$", "$2");
+        if (text.matches("(?s)[~$\"'].*|.*\\x00.*")) {
+            throw wrong(key, text, "a full path; the node expands neither ~ nor variables");
+        }
+        return text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text));
     }
 
     private JobRules jobRules() throws ConfigException {
-        String home = matching("run.home", "here", "here|best", "here or best");
-        String accept = matching("run.accept", "users", "none|users|all", "none, users or all");
+        String home = word("run.home", "here", "here|best", "here or best");
+        String accept = word("run.accept", "users", "none|users|all", "none, users or all");
         return new JobRules(
                 home.equals("best"),
                 JobRules.Acceptance.valueOf(accept.toUpperCase(Locale.ROOT)),
@@ -267,11 +267,8 @@ public final class ConfigFile {
         if (all.stream()
                 .anyMatch(path -> !path.matches("(/\\w[\\w.-]*)+")
                         || all.stream().anyMatch(other -> path.startsWith(other + "/")))) {
-            throw new ConfigException(
-                    file,
-                    "run.scratch",
-                    text,
-                    "absolute paths separated by commas, none inside another scratch directory");
+            throw wrong(
+                    "run.scratch", text, "absolute paths separated by commas, none inside another scratch directory");
         }
         return all;
     }
@@ -281,16 +278,14 @@ public final class ConfigFile {
         for (String partner : partners) {
             boolean valid = partner.matches(NAME) && !RESERVED_SITES.contains(partner);
             if (!valid || partner.equals(localSite) || partners.indexOf(partner) != partners.lastIndexOf(partner)) {
-                throw new ConfigException(
-                        file,
+                throw wrong(
                         "site.partners",
                         partner,
                         "the cluster.name of another site, each site once, in order of preference");
             }
         }
         if (partners.size() > NodeReport.MAX_PARTNERS) {
-            throw new ConfigException(
-                    file, "site.partners", partners.size() + " sites", "at most " + NodeReport.MAX_PARTNERS);
+            throw wrong("site.partners", partners.size() + " sites", "at most " + NodeReport.MAX_PARTNERS);
         }
         return partners;
     }
@@ -308,8 +303,7 @@ public final class ConfigFile {
         String name =
                 matching("node.name", DefaultPaths.hostName(), NAME, "letters, digits, '.', '_', '-', at most 63");
         if (RESERVED_NAMES.contains(name)) {
-            throw new ConfigException(
-                    file, "node.name", name, "another name, because `fulcrum migrate` uses this word");
+            throw wrong("node.name", name, "another name, because `fulcrum migrate` uses this word");
         }
         return name;
     }
@@ -321,7 +315,7 @@ public final class ConfigFile {
                     ? OwnAddress.localAddressTo(seeds)
                     : InetAddress.getByName(text).getHostAddress();
         } catch (IOException unknown) {
-            throw new ConfigException(file, "bind.address", text, "an IP address of this machine: " + unknown);
+            throw wrong("bind.address", text, "an IP address of this machine: " + unknown.getMessage());
         }
     }
 
@@ -330,8 +324,7 @@ public final class ConfigFile {
         for (String word : value(key, "").split(",", -1)) {
             if (!word.isBlank()) {
                 seeds.add(Seed.parse(word.strip(), defaultPort)
-                        .orElseThrow(() -> new ConfigException(
-                                file, key, word.strip(), "host or host[port], separated by commas")));
+                        .orElseThrow(() -> wrong(key, word.strip(), "host or host[port], separated by commas")));
             }
         }
         return seeds;
@@ -341,24 +334,23 @@ public final class ConfigFile {
         String text = value(key, Integer.toString(defaultPort));
         int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : -1;
         if (port < 0 || port > 65_535) {
-            throw new ConfigException(file, key, text, "a TCP port, 1 to 65535, or 0 for a free one");
+            throw wrong(key, text, "a TCP port, 1 to 65535, or 0 for a free one");
         }
         return port;
     }
 
     private boolean isObserver() throws ConfigException {
-        return matching("role", "node", "node|observer", "node or observer").equals("observer");
+        return word("role", "node", "node|observer", "node or observer").equals("observer");
     }
 
     private OptionalDouble speed() throws ConfigException {
         String text = value("speed", "");
-        if (text.isEmpty() && !properties.containsKey("speed")) {
+        if (text.isEmpty() && entries.get("speed").isEmpty()) {
             return OptionalDouble.empty();
         }
         double speed = text.matches(DECIMAL) ? Double.parseDouble(text) : 0;
         if (!(speed > 0)) {
-            throw new ConfigException(
-                    file,
+            throw wrong(
                     "speed",
                     text,
                     "a number above 0, such as 0.8; 1 is the reference core; without this key, the node measures it");
@@ -370,8 +362,7 @@ public final class ConfigFile {
         List<String> words = words("cpu.hide");
         for (String word : words) {
             if (CpuFeature.of(word).isEmpty()) {
-                throw new ConfigException(
-                        file, "cpu.hide", word, "features of /proc/cpuinfo that programs can use, such as avx2");
+                throw wrong("cpu.hide", word, "features of /proc/cpuinfo that programs can use, such as avx2");
             }
         }
         return CpuFeatures.of(words);
@@ -381,8 +372,7 @@ public final class ConfigFile {
         Set<KernelFeature> hidden = EnumSet.noneOf(KernelFeature.class);
         for (String word : words("kernel.hide")) {
             hidden.add(KernelFeature.of(word)
-                    .orElseThrow(() -> new ConfigException(
-                            file,
+                    .orElseThrow(() -> wrong(
                             "kernel.hide",
                             word,
                             "one of "
@@ -398,33 +388,49 @@ public final class ConfigFile {
         for (String key : List.of("automation", "aggressiveness")) {
             String text = value(key, "");
             try {
-                policy = text.isEmpty() ? policy : policy.with(key, text);
+                policy = text.isEmpty() ? policy : policy.with(key, text.toLowerCase(Locale.ROOT));
             } catch (InvalidLineException wrong) {
-                throw new ConfigException(
-                        file, key, text, key.equals("automation") ? "manual, partial or full" : "1 to 5");
+                throw wrong(key, text, key.equals("automation") ? "manual, partial or full" : "1 to 5");
             }
         }
         return policy;
     }
 
-    /** Returns the words in the value of a key. Spaces or commas separate the words. */
     private List<String> words(String key) {
-        return Pattern.compile("[\\s,]+")
-                .splitAsStream(value(key, ""))
-                .filter(word -> !word.isEmpty())
-                .toList();
+        return ConfigEntries.words(value(key, ""));
+    }
+
+    private boolean isOn(String key, boolean byDefault, String expected) throws ConfigException {
+        return word(key, Boolean.toString(byDefault), "yes|true|on|no|false|off", expected)
+                .matches("yes|true|on");
+    }
+
+    /** Returns a word in small letters. */
+    private String word(String key, String defaultValue, String pattern, String expected) throws ConfigException {
+        return matching(key, defaultValue, "(?i)" + pattern, expected).toLowerCase(Locale.ROOT);
+    }
+
+    private ConfigException wrong(String key, String value, String expected) {
+        String problem = key + ": "
+                + (value.isEmpty()
+                        ? "the value is missing"
+                        : "'" + PlainText.shortened(value, MAX_SHOWN_CHARS) + "' is not allowed")
+                + "; it must be " + expected;
+        return entries.get(key)
+                .map(entry -> new ConfigException(file, entry.line(), problem))
+                .orElseGet(() -> new ConfigException(file, problem));
     }
 
     private String matching(String key, String defaultValue, String pattern, String expected) throws ConfigException {
         String text = value(key, defaultValue);
         if (!text.matches(pattern)) {
-            throw new ConfigException(file, key, text, expected);
+            throw wrong(key, text, expected);
         }
         return text;
     }
 
     /** Returns the value of a key, without its comment. */
     private String value(String key, String defaultValue) {
-        return ConnectionSettings.withoutComment(properties.getProperty(key, defaultValue));
+        return entries.get(key).map(ConfigEntries.Entry::value).orElse(defaultValue);
     }
 }

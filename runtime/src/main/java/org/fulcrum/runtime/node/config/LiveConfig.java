@@ -61,6 +61,11 @@ public final class LiveConfig {
         return new LiveConfig(file, text.values(), text.config());
     }
 
+    /** Writes the warnings about the file to the log, and returns them. May wait for LDAP. */
+    public List<String> logWarnings() {
+        return ConfigWarnings.log(file);
+    }
+
     /** Returns the last valid configuration. */
     public NodeConfig current() {
         return current;

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.node.config.ConfigException;
 import org.fulcrum.runtime.node.config.ConfigFile;
+import org.fulcrum.runtime.node.config.ConfigWarnings;
 import org.fulcrum.runtime.node.config.Diagnosis;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
 import org.fulcrum.runtime.node.config.NodeConfig;
@@ -63,6 +64,7 @@ public final class Doctor {
             NodeConfig config = ConfigFile.parse(
                     file, text + first.map(seed -> "\nseeds=" + seed).orElse(""));
             results.accept(checkFile());
+            ConfigWarnings.of(file).forEach(results);
             return Optional.of(config);
         } catch (ConfigException wrong) {
             results.accept(Level.ERROR.of(
@@ -72,7 +74,7 @@ public final class Doctor {
         } catch (IOException unreadable) {
             results.accept(Level.ERROR.of(
                     "config",
-                    "cannot read " + file + ": " + unreadable,
+                    "cannot read " + file + ": " + TextFile.cause(unreadable),
                     "run `fulcrum doctor` as the user of the node"));
         }
         return Optional.empty();

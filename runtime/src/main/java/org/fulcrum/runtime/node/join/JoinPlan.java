@@ -6,14 +6,18 @@ import java.nio.file.Path;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.fulcrum.runtime.cluster.group.PortProbe;
+import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.cluster.message.Seed;
+import org.fulcrum.runtime.cluster.request.Checkups;
 import org.fulcrum.runtime.node.config.ConfigException;
 import org.fulcrum.runtime.node.config.ConfigFile;
 import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.node.membership.FramedRequests;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.TextFile;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Credentials;
+import org.fulcrum.runtime.security.Identity;
 
 /**
  * The configuration with which this machine joins a cluster.
@@ -60,6 +64,7 @@ public record JoinPlan(String text, NodeConfig config, boolean changed, boolean 
         Credentials credentials = credentials(file, config, first, own.isPresent());
         if (own.isEmpty()) {
             requireSameCluster(file, first, credentials);
+            requireClusterPort(first, config, credentials);
         } else if (config.clusterPort() != first.port()) {
             throw new ConfigException(
                     file,
@@ -67,6 +72,33 @@ public record JoinPlan(String text, NodeConfig config, boolean changed, boolean 
                             .formatted(config.clusterPort(), first.host()));
         }
         return new JoinPlan(after.text(), config, !after.equals(before), own.isPresent());
+    }
+
+    /**
+     * Both ports of a node show the same certificate. Only the stream port answers a checkup, which would disturb the
+     * other port. So a port is asked only if the same node also listens one port below.
+     */
+    private static void requireClusterPort(Seed first, NodeConfig config, Credentials credentials) throws IOException {
+        int clusterPort = first.port();
+        try {
+            if (first.port() == Seed.DEFAULT_PORT) {
+                return;
+            }
+            Optional<Identity> node = PortProbe.identify(new Seed(first.host(), first.port() - 1), credentials);
+            if (node.equals(PortProbe.identify(first, credentials))) {
+                Identity peer = node.orElse(Identity.node(config.cluster(), first.host()));
+                try (RequestStream stream = FramedRequests.opener(credentials)
+                        .open(new RequestStream.Endpoint(peer, first.host(), first.port()))) {
+                    clusterPort = Checkups.ask(stream, config.name(), 0, 0).clusterPort();
+                }
+            }
+        } catch (IOException noStreamPort) {
+            return;
+        }
+        if (clusterPort != first.port()) {
+            throw new IOException(
+                    first.port() + " is the stream port of " + first.host() + "; use port " + clusterPort);
+        }
     }
 
     private static void requireOpen(Seed first) throws IOException {

@@ -74,10 +74,11 @@ public record PolicyCommands(Membership membership) implements PolicyOrders {
                 : List.of(sites.describe(membership.name(), askingSite));
     }
 
-    private VersionedPolicy publish() {
+    private VersionedPolicy publish() throws OperatorException {
         VersionedPolicy changed = membership.policy().versionedPolicy().orElseThrow();
         membership.controlPlane().sendPolicy(changed, true);
         membership.clusterState().markChanged();
+        membership.policy().requireStored();
         return changed;
     }
 }

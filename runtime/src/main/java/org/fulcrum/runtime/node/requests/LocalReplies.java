@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.requests;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.Optional;
@@ -55,5 +56,13 @@ final class LocalReplies {
                     ? known
                     : new OperatorException("internal", String.valueOf(failed.getCause()));
         }
+    }
+
+    /** Adds a line that the command prints on standard error. */
+    static void addWarning(JsonObject answer, String line) {
+        if (!answer.has("warnings")) {
+            answer.add("warnings", new JsonArray());
+        }
+        answer.getAsJsonArray("warnings").add(line);
     }
 }

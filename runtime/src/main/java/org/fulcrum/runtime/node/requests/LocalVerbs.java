@@ -23,6 +23,7 @@ import org.fulcrum.runtime.move.process.ManagedMarker;
 import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.access.Operation;
 import org.fulcrum.runtime.node.config.LiveConfig;
+import org.fulcrum.runtime.node.config.SeedCheck;
 import org.fulcrum.runtime.node.jobs.JobStarts;
 import org.fulcrum.runtime.node.membership.CpuBaseline;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
@@ -44,6 +45,7 @@ public final class LocalVerbs implements VerbHandler {
     private final NodeAccess access;
     private final SecurityVerbs securityVerbs;
     private final ReloadRequest reload;
+    private final LiveConfig config;
     private final StartedJobs startedJobs = new StartedJobs();
 
     public LocalVerbs(ClusterOperator.MemberParts member, NodeAccess access, LiveConfig config) {
@@ -51,6 +53,7 @@ public final class LocalVerbs implements VerbHandler {
         this.selfService = new SelfService(member, access);
         this.access = access;
         this.securityVerbs = new SecurityVerbs(member, access.log());
+        this.config = config;
         this.reload = new ReloadRequest(config, access);
     }
 
@@ -176,6 +179,8 @@ public final class LocalVerbs implements VerbHandler {
                 .forEach(job -> jobs.add(job.toString()));
         JsonObject answer = LocalReplies.ok("snapshot", snapshot);
         answer.add("startedHere", jobs);
+        SeedCheck.warning(config.current(), member.clusterState().rows())
+                .ifPresent(line -> LocalReplies.addWarning(answer, line));
         answer.addProperty("runtimePid", ProcessHandle.current().pid());
         return answer;
     }

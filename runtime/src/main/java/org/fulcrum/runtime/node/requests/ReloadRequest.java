@@ -18,7 +18,9 @@ record ReloadRequest(LiveConfig config, NodeAccess access) {
             caller.require(Action.RELOAD);
             LiveConfig.Changes changes = reload();
             access.auditSuccess(caller, Operation.on(Action.RELOAD, self, String.join(" ", changes.applied())));
-            return LocalReplies.ok("changes", new Gson().toJsonTree(changes));
+            JsonObject answer = LocalReplies.ok("changes", new Gson().toJsonTree(changes));
+            config.logWarnings().forEach(line -> LocalReplies.addWarning(answer, line));
+            return answer;
         } catch (OperatorException refused) {
             throw access.auditFailure(caller, Operation.on(Action.RELOAD, self, ""), refused);
         }

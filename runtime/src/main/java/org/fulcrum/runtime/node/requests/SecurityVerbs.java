@@ -146,8 +146,14 @@ record SecurityVerbs(ClusterOperator.MemberParts member, AuditLog auditLog) {
         }
         try {
             JsonArray events = new JsonArray();
-            auditLog.latest(count, caller).forEach(events::add);
-            return LocalReplies.ok("events", events);
+            AuditLog.Excerpt excerpt = auditLog.latest(count, caller);
+            excerpt.events().forEach(events::add);
+            JsonObject answer = LocalReplies.ok("events", events);
+            if (excerpt.damagedLines() > 0) {
+                LocalReplies.addWarning(
+                        answer, "damaged lines of the audit log are left out: " + excerpt.damagedLines());
+            }
+            return answer;
         } catch (IOException unreadable) {
             throw new OperatorException("internal", "cannot read the audit log: " + unreadable);
         }

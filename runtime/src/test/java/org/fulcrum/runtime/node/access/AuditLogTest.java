@@ -39,7 +39,7 @@ class AuditLogTest {
     }
 
     private List<String> details(int count, Caller reader) throws IOException {
-        return log.latest(count, reader).stream()
+        return log.latest(count, reader).events().stream()
                 .map(event -> event.get("detail").getAsString())
                 .toList();
     }
@@ -51,7 +51,12 @@ class AuditLogTest {
         assertTrue(Files.readString(file).matches("[ -~]*\n"), Files.readString(file));
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         assertEquals(List.of(detail), details(5, ROOT));
-        assertTrue(log.latest(1, ROOT).getFirst().get("time").getAsString().matches(".*T.*[+-]\\d\\d:\\d\\d"));
+        assertTrue(log.latest(1, ROOT)
+                .events()
+                .getFirst()
+                .get("time")
+                .getAsString()
+                .matches(".*T.*[+-]\\d\\d:\\d\\d"));
     }
 
     @Test
@@ -71,5 +76,19 @@ class AuditLogTest {
         }
         assertTrue(Files.exists(file.resolveSibling("audit.log.8")));
         assertFalse(Files.exists(file.resolveSibling("audit.log.9")));
+    }
+
+    @Test
+    void orderAfterACutLineIsShown() throws IOException {
+        add(ROOT, "ann", "first");
+        String whole = Files.readString(file);
+        String cut = whole.substring(0, whole.length() - 40);
+        Files.writeString(file, cut + whole.replace("first", "glued") + cut);
+
+        add(ROOT, "ann", "second");
+
+        assertEquals(List.of("glued", "second"), details(9, ROOT));
+        assertEquals(2, log.latest(9, ROOT).damagedLines());
+        assertEquals(3, Files.readAllLines(file).size());
     }
 }

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.fulcrum.runtime.cluster.message.Seed;
@@ -26,7 +28,9 @@ import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -148,18 +152,18 @@ class ConfigFileTest {
     @CsvSource({
         "cluster.port,78000,a TCP port",
         "timeout.peer,9,seconds from 10 to 86400",
-        "timeout.reconnect,5m,seconds from 10 to 86400",
+        "timeout.reconnect,2d,seconds from 10 to 86400",
         "stream.port,-1,a TCP port",
         "stream.port,eighty,a TCP port",
         "node.name,a b,'letters, digits'",
         "node.name,home,another name",
         "kernel.hide,teleport,one of pidfd-getfd",
         "cpu.hide,avx3,features of /proc/cpuinfo",
-        "node.name,'',(missing)",
+        "node.name,'',is missing",
         "seeds,'10.0.0.1,a[0]',host or host[port]",
         "seeds,10.0.0.1[99,host or host[port]",
         "role,boss,node or observer",
-        "security,no,on or off",
+        "security,never,on or off",
         "stream.protection,none,sites or all",
         "run.home,n2,here or best",
         "run.accept,yes,users or all",
@@ -179,13 +183,16 @@ class ConfigFileTest {
         "site.partners,fulcrum,the cluster.name of another site",
         "site.public,perhaps,yes or no",
         "site.gateways,10.0.0.1[x],host or host[port]",
-        "cluster.prot,7800,known keys are"
+        "state.directory,~/state,a full path",
+        "audit.file,$HOME/audit,a full path",
+        "colour,red,known keys are",
+        "cluster.prot,7800,did you mean cluster.port?"
     })
     void invalidValueErrorNamesFileKeyAndValidValues(String key, String value, String expected) throws Exception {
         Path file = file((key.equals("node.name") ? "" : "node.name=n1\n") + key + "=" + value);
         String message = String.valueOf(
                 assertThrows(ConfigException.class, () -> ConfigFile.read(file)).getMessage());
-        assertTrue(message.startsWith(file + ": " + key + " = "), message);
+        assertTrue(message.startsWith(file + (key.equals("node.name") ? ":1: " : ":2: ") + key + ": "), message);
         assertTrue(message.contains(expected), message);
     }
 
@@ -239,5 +246,112 @@ class ConfigFileTest {
         assertEquals(List.of(new Seed("127.0.0.1", 7900), new Seed("::1", 7800)), config.seeds());
         assertEquals(
                 Optional.of(new RelaySettings(true, 7802, List.of(new Seed("127.0.0.1", 7802)))), config.gateway());
+    }
+
+    @Test
+    void namesFromDirectoriesKeepSpacesAndBackslashes() throws Exception {
+        NodeConfig config = ConfigFile.read(
+                file("people.operator=\"@hpc admins\", @\"hpc users\" CAMPUS\\tina \\", "  CAMPUS\\\\ulf,j\\u00f6rg"));
+
+        assertEquals(
+                List.of("@hpc admins", "@hpc users", "CAMPUS\\tina", "CAMPUS\\ulf", "jörg"),
+                config.security().roles().get(Role.OPERATOR));
+    }
+
+    @Test
+    void usualSpellingsAreUnderstood() throws Exception {
+        NodeConfig config = ConfigFile.read(file(
+                "state.directory=\"/var/my state\"\rwarm.up=OFF\r\nsite.public=True",
+                "stop.own=Stay",
+                "timeout.reconnect=5m",
+                "bind.address=::1",
+                "seeds=[::1]:7900"));
+
+        assertEquals(
+                List.of(
+                        Path.of("/var/my state"),
+                        false,
+                        true,
+                        true,
+                        Duration.ofMinutes(5),
+                        List.of(new Seed("::1", 7900))),
+                List.of(
+                        config.stateDirectory(),
+                        config.warmUp(),
+                        config.acceptsAllSites(),
+                        config.stopRules().ownStayAway(),
+                        config.timeouts().reconnect(),
+                        config.seeds()));
+    }
+
+    @Test
+    void endlessFileIsRefused() {
+        assertEquals(
+                "/dev/zero: cannot be read: it has more than 1 MB",
+                assertThrows(ConfigException.class, () -> ConfigFile.read(Path.of("/dev/zero")))
+                        .getMessage());
+    }
+
+    @Test
+    void suspectEntriesGetAWarning() throws Exception {
+        Path file = file(
+                "speed=1",
+                "people.admin=root %sudo 0 @root @hpc-nobody *",
+                "speed=2",
+                "bind.address=127.0.0.1",
+                "seeds=10.1.2.3");
+
+        assertEquals(
+                List.of(
+                        ":4: bind.address: other machines cannot send programs to a loopback address",
+                        ":2: people.admin: this machine has no user '%sudo'",
+                        ":2: people.admin: this machine has no user '0'",
+                        ":2: people.admin: this machine has no group 'hpc-nobody'",
+                        ":3: speed: this line replaces line 1"),
+                ConfigWarnings.of(file).stream()
+                        .map(warning -> warning.text().replace(file.toString(), ""))
+                        .toList());
+    }
+
+    @Test
+    void onlyANodeWithOtherSeedsIsReportedAsAlone() throws Exception {
+        assertEquals(Optional.empty(), SeedCheck.warning(ConfigFile.read(file("seeds=127.0.0.1")), List.of()));
+        assertTrue(SeedCheck.warning(ConfigFile.read(file("seeds=127.0.0.1[7999]")), List.of())
+                .orElseThrow()
+                .contains("no seed: 127.0.0.1[7999]"));
+    }
+
+    @Test
+    void damagedTextGivesEntriesOrAnErrorWithItsLine() {
+        Random random = new Random(TestRun.seed());
+        String letters = "people.admin=\\\\u0\"@ ,#!:\n\r\t";
+        for (int round = 0; round < 2_000; round++) {
+            String text = (round % 2 == 0 ? "people.admin=" : "")
+                    + random.ints(random.nextInt(60), 0, letters.length())
+                            .mapToObj(index -> letters.substring(index, index + 1))
+                            .collect(Collectors.joining());
+            try {
+                ConfigEntries.parse(Path.of("f"), text)
+                        .all()
+                        .forEach(entry ->
+                                assertTrue(ConfigEntries.words(entry.value()).size() <= text.length()));
+            } catch (ConfigException refused) {
+                assertTrue(String.valueOf(refused.getMessage()).matches("f:\\d+: [^\\n]*"), text);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "\\", "\"", "\\\n", "\n"})
+    @Timeout(20)
+    void longRepetitionIsReadInBoundedTime(String piece) throws ConfigException {
+        String text = "people.admin=" + piece.repeat(400_000);
+
+        assertTrue(ConfigFile.parse(Path.of("f"), text)
+                        .security()
+                        .roles()
+                        .getOrDefault(Role.ADMIN, List.of())
+                        .size()
+                <= 1);
     }
 }

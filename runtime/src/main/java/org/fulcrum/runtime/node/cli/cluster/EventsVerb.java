@@ -3,19 +3,15 @@ package org.fulcrum.runtime.node.cli.cluster;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterEvent;
@@ -26,6 +22,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Table;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.TimeConverter;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.ApiJson;
 import org.fulcrum.runtime.node.socket.LocalClient;
@@ -50,14 +47,23 @@ import picocli.CommandLine.Option;
 public final class EventsVerb extends Verb {
 
     private static final int DEFAULT_AUDIT_LINES = 50;
-    private static final Pattern AGE = Pattern.compile("([0-9]{1,6})([smhd])");
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssxxx", Locale.ROOT);
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Only events since an age (90s, 30m, 2h) or a time (2026-03-01T12:00+01:00).")
-    private @Nullable String since;
+            converter = TimeConverter.class,
+            description =
+                    "Only events since an age (90s, 1h30m), a day (today, 2026-03-01) or a time (2026-03-01 12:00).")
+    private Instant since = Instant.EPOCH;
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "Only events before this time.")
+    private Instant until = Instant.MAX;
 
     @Option(
             names = "--kind",
@@ -66,8 +72,12 @@ public final class EventsVerb extends Verb {
             description = "Only these kinds: move, death, loss, node, drain, policy, site.")
     private List<ClusterEvent.Kind> kinds = new ArrayList<>();
 
-    @Option(names = "--node", paramLabel = "NODE", description = "Only events about this node or its programs.")
-    private @Nullable String nodeName;
+    @Option(
+            names = "--node",
+            paramLabel = "NODE",
+            split = ",",
+            description = "Only events about these nodes or their programs, in any letter case.")
+    private List<String> nodeNames = new ArrayList<>();
 
     @Option(
             names = {"-n", "--last"},
@@ -93,7 +103,11 @@ public final class EventsVerb extends Verb {
     }
 
     private int showAuditLog(LocalClient node) throws IOException {
-        if (csv || since != null || nodeName != null || !kinds.isEmpty()) {
+        if (csv
+                || !since.equals(Instant.EPOCH)
+                || !until.equals(Instant.MAX)
+                || !nodeNames.isEmpty()
+                || !kinds.isEmpty()) {
             return fail(ExitStatus.USAGE, "--audit works only with --last and --json");
         }
         JsonObject request = request("events");
@@ -102,14 +116,9 @@ public final class EventsVerb extends Verb {
     }
 
     private int showEvents(LocalClient node) throws IOException {
-        Optional<Instant> start = since == null ? Optional.of(Instant.EPOCH) : parseTime(since);
-        if (start.isEmpty()) {
-            return fail(
-                    ExitStatus.USAGE, "--since must be an age such as 30m, or a time such as 2026-03-01T12:00+01:00");
-        }
         JsonObject request = request("console");
         request.addProperty("call", "events");
-        request.addProperty("since", start.get().toString());
+        request.addProperty("since", since.toString());
         JsonObject answer = node.ask(request, Verb::ignoreProgress);
         if (!isOk(answer)) {
             return printRefusal(answer);
@@ -125,6 +134,7 @@ public final class EventsVerb extends Verb {
             eventLines(events).forEach(out()::println);
         }
         out().flush();
+        warnOfUnknownNodes(node, list.events());
         if (!list.silentNodes().isEmpty()) {
             err().println("fulcrum: events may be missing, because these nodes did not answer: "
                     + PlainText.of(String.join(", ", list.silentNodes())));
@@ -136,24 +146,32 @@ public final class EventsVerb extends Verb {
         return ExitStatus.DONE;
     }
 
-    private static Optional<Instant> parseTime(String text) {
-        Matcher age = AGE.matcher(text);
-        try {
-            return Optional.of(
-                    age.matches()
-                            ? Instant.now().minus(Duration.parse((age.group(2).equals("d") ? "P" : "PT") + text))
-                            : OffsetDateTime.parse(text).toInstant());
-        } catch (DateTimeParseException wrong) {
-            return Optional.empty();
+    /** A node that has left the cluster is known by its events. */
+    private void warnOfUnknownNodes(LocalClient node, List<ClusterEvent> events) throws IOException {
+        Set<String> unknown = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        unknown.addAll(nodeNames);
+        events.stream().flatMap(EventsVerb::nodesOf).forEach(unknown::remove);
+        if (!unknown.isEmpty()) {
+            JsonObject answer = node.ask(request("snapshot"), Verb::ignoreProgress);
+            if (isOk(answer)) {
+                answer.getAsJsonObject("snapshot")
+                        .getAsJsonArray("nodes")
+                        .forEach(known -> unknown.remove(Tables.text(known.getAsJsonObject(), "name")));
+            }
         }
+        unknown.forEach(
+                name -> err().println("fulcrum: no node is called " + PlainText.of(name) + "; see `fulcrum nodes`"));
+    }
+
+    private static Stream<String> nodesOf(ClusterEvent event) {
+        return Stream.concat(Stream.of(event.node(), event.to()), event.process().map(ProcessKey::home).stream());
     }
 
     private boolean matches(ClusterEvent event) {
         return (kinds.isEmpty() || kinds.contains(event.kind()))
-                && (nodeName == null
-                        || event.node().equals(nodeName)
-                        || event.to().equals(nodeName)
-                        || event.process().map(ProcessKey::home).equals(Optional.of(nodeName)));
+                && event.time().toInstant().isBefore(until)
+                && (nodeNames.isEmpty()
+                        || nodesOf(event).anyMatch(name -> nodeNames.stream().anyMatch(name::equalsIgnoreCase)));
     }
 
     private static List<String> eventLines(List<ClusterEvent> events) {

@@ -45,6 +45,7 @@ public final class NodesVerb extends Verb {
             Tables.outages(answer.getAsJsonObject("snapshot")).forEach(out()::println);
             out().flush();
         }
+        printWarnings(answer);
         return ExitStatus.DONE;
     }
 }

@@ -66,6 +66,11 @@ public final class PolicyVerb extends Verb {
             }
         }
         long version = Tables.longValue(policy, "version");
+        if (version == 0 && !Tables.text(policy, "by").isEmpty()) {
+            out().println("manual until the next change, because " + Tables.text(policy, "by"));
+            out().flush();
+            return ExitStatus.DONE;
+        }
         out().println(
                         version == 0
                                 ? "never changed: each node uses the policy in its configuration"

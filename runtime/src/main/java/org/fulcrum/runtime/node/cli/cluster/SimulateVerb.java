@@ -227,6 +227,10 @@ public final class SimulateVerb implements Callable<Integer> {
                     Amount.decimal(o.relativeSlowdown()),
                     Integer.toString(o.moves()),
                     Integer.toString(o.refusals()));
+            if (o.unfinished() > 0) {
+                log.append(
+                        name + ": jobs that have not ended: " + o.unfinished() + "; their slowdown is a lower bound\n");
+            }
             if (moves) {
                 o.log().forEach(line -> log.append(line).append('\n'));
             }

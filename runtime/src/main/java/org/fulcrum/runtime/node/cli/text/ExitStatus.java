@@ -14,6 +14,9 @@ public final class ExitStatus {
     /** No local node is running. Same value as EX_UNAVAILABLE in sysexits.h. */
     public static final int NO_NODE = 69;
 
+    /** The output could not be written. Same value as EX_IOERR in sysexits.h. */
+    public static final int OUTPUT_LOST = 74;
+
     /** The configuration is wrong. Same value as EX_CONFIG in sysexits.h. */
     public static final int CONFIG = 78;
 

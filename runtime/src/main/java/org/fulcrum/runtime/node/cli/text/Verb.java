@@ -131,7 +131,17 @@ public abstract class Verb implements Callable<Integer> {
             format.apply(answer.get(field)).forEach(out()::println);
             out().flush();
         }
+        printWarnings(answer);
         return ExitStatus.DONE;
+    }
+
+    /** Prints the warnings of an answer on standard error. */
+    public final void printWarnings(JsonObject answer) {
+        if (answer.has("warnings")) {
+            answer.getAsJsonArray("warnings")
+                    .forEach(line -> err().println("fulcrum: " + PlainText.of(line.getAsString())));
+            err().flush();
+        }
     }
 
     /** Prints a refusal and returns the exit status for this refusal. */

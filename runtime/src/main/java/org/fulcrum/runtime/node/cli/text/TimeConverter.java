@@ -1,0 +1,55 @@
+package org.fulcrum.runtime.node.cli.text;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.fulcrum.runtime.platform.Durations;
+import picocli.CommandLine;
+
+/** Reads a point in time from the command line: an age, a day, or a time as Fulcrum prints it. */
+public final class TimeConverter implements CommandLine.ITypeConverter<Instant> {
+    private static final Pattern TIME =
+            Pattern.compile("(?i)(\\d{4}-\\d\\d-\\d\\d)(?:[T ](\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d+)?)?) ?(\\S+)?)?");
+
+    @Override
+    public Instant convert(String text) {
+        return parse(text.strip(), ZonedDateTime.now(ZoneId.systemDefault()))
+                .orElseThrow(
+                        () -> new CommandLine.TypeConversionException(
+                                "'" + text
+                                        + "' must be an age such as 30m or 1h30m, today, yesterday, or a time such as 2026-03-01 12:00"));
+    }
+
+    /** A time without a zone is in the zone of {@code now}. */
+    static Optional<Instant> parse(String text, ZonedDateTime now) {
+        Matcher time = TIME.matcher(text);
+        try {
+            if (time.matches()) {
+                return Optional.of(LocalDate.parse(time.group(1))
+                        .atTime(time.group(2) == null ? LocalTime.MIDNIGHT : LocalTime.parse(time.group(2)))
+                        .atZone(time.group(3) == null ? now.getZone() : ZoneId.of(time.group(3)))
+                        .toInstant());
+            }
+            return switch (text.toLowerCase(Locale.ROOT)) {
+                case "now" -> Optional.of(now.toInstant());
+                case "today" ->
+                    Optional.of(now.toLocalDate().atStartOfDay(now.getZone()).toInstant());
+                case "yesterday" ->
+                    Optional.of(now.toLocalDate()
+                            .minusDays(1)
+                            .atStartOfDay(now.getZone())
+                            .toInstant());
+                default -> Durations.parse(text).map(now.toInstant()::minus);
+            };
+        } catch (DateTimeException wrong) {
+            return Optional.empty();
+        }
+    }
+}
