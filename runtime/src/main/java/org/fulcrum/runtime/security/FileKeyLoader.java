@@ -7,6 +7,8 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,17 +38,12 @@ record FileKeyLoader(KeySource source, Identity self, Optional<Path> sitesDirect
     }
 
     private Keys loadPem(KeySource.PemFiles files) throws IOException {
-        List<X509Certificate> certificates = Pem.certificates(files.certificate());
-        List<X509Certificate> chain = Stream.concat(
-                        Stream.of(certificates.getFirst()),
-                        certificates.stream()
-                                .skip(1)
-                                .filter(ca -> !ca.getSubjectX500Principal().equals(ca.getIssuerX500Principal())))
-                .toList();
+        List<X509Certificate> chain = inOrder(Pem.certificates(files.certificate()));
         CertifiedKey own = new CertifiedKey(Pem.privateKey(files.key()), chain);
         List<X509Certificate> authorities = authorities(files.authorities());
         try {
             own.requireMatch();
+            requireIssuer(chain, authorities);
             String site = Identity.of(own.certificate()).site();
             Identity holder = new Trust(site, Map.of(site, authorities), anyone -> false, InstantSource.system())
                     .identify(chain.toArray(X509Certificate[]::new));
@@ -57,6 +54,35 @@ record FileKeyLoader(KeySource source, Identity self, Optional<Path> sitesDirect
             throw new IOException(files.certificate() + ": " + unusable.getMessage(), unusable);
         }
         return new Keys(now -> own, authorities, otherSites());
+    }
+
+    /** Returns the holder's certificate, followed by its issuers without the root. */
+    private static List<X509Certificate> inOrder(List<X509Certificate> certificates) {
+        List<X509Certificate> chain = new ArrayList<>(List.of(certificates.stream()
+                .filter(candidate -> certificates.stream()
+                        .noneMatch(other -> !other.equals(candidate) && hasIssued(candidate, other)))
+                .min(Comparator.comparing(candidate -> candidate.getBasicConstraints() >= 0))
+                .orElse(certificates.getFirst())));
+        for (int next = 0; next < chain.size(); next++) {
+            X509Certificate issued = chain.get(next);
+            certificates.stream()
+                    .filter(ca -> hasIssued(ca, issued) && !hasIssued(ca, ca) && !chain.contains(ca))
+                    .toList()
+                    .forEach(chain::add);
+        }
+        return chain;
+    }
+
+    private static boolean hasIssued(X509Certificate issuer, X509Certificate certificate) {
+        return issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
+    }
+
+    private static void requireIssuer(List<X509Certificate> chain, List<X509Certificate> authorities)
+            throws CertificateException {
+        if (chain.stream().noneMatch(link -> authorities.stream().anyMatch(ca -> hasIssued(ca, link)))) {
+            throw new CertificateException("the certificate comes from another CA, or the intermediate CA "
+                    + chain.getLast().getIssuerX500Principal() + " is missing; add it to this file");
+        }
     }
 
     private static List<X509Certificate> authorities(Path file) throws IOException {

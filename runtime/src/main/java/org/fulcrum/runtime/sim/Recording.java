@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.sim;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.fulcrum.runtime.core.balance.Cause;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
@@ -135,12 +137,11 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
             file = path.toString();
             line = 0;
             beatLine = 0;
-            if (Files.size(path) > MAX_READ_BYTES) {
-                addError("skipping the file: it has " + Files.size(path) + " bytes, and a recording has at most "
-                        + MAX_READ_BYTES);
+            if (contentBytes(path) > MAX_READ_BYTES) {
+                addError("skipping the file: a recording has at most " + MAX_READ_BYTES + " bytes");
                 return;
             }
-            String text = new String(Files.readAllBytes(path), StandardCharsets.UTF_8);
+            String text = textOf(path).replaceFirst("^\uFEFF", "").replaceAll("\r\n?", "\n");
             if (!text.startsWith(RecordLines.HEADER)) {
                 line = text.isEmpty() ? 0 : 1;
                 addError("not a recording: the first line must be '" + RecordLines.HEADER.strip() + "'");
@@ -154,6 +155,35 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
                 addError("skipping this incomplete line at the end of the file");
             }
             finishIncompleteBeat();
+        }
+
+        /** Opens a file, and unpacks it if gzip has packed it. */
+        private static InputStream open(Path path) throws IOException {
+            try (InputStream start = Files.newInputStream(path)) {
+                boolean isPacked = (start.read() | start.read() << Byte.SIZE) == GZIPInputStream.GZIP_MAGIC;
+                return isPacked ? new GZIPInputStream(Files.newInputStream(path)) : Files.newInputStream(path);
+            }
+        }
+
+        /** Counts the bytes without storing them, and stops above the limit of a recording. */
+        private static long contentBytes(Path path) throws IOException {
+            try (InputStream in = open(path)) {
+                byte[] buffer = new byte[1 << 16];
+                long count = 0;
+                for (int got = 0; got >= 0 && count <= MAX_READ_BYTES; got = in.read(buffer)) {
+                    count += got;
+                }
+                return count;
+            }
+        }
+
+        /** A recording can end within a character, so invalid UTF-8 is no sign of another encoding. */
+        private static String textOf(Path path) throws IOException {
+            try (InputStream in = open(path)) {
+                byte[] bytes = in.readAllBytes();
+                boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
+                return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+            }
         }
 
         private void parseLine(String text) {

@@ -19,6 +19,9 @@ final class Statement {
     /** A unit of bytes, or of bytes per second. A single letter is a power of 1024, as for Slurm and systemd. */
     private static final Pattern SIZE_UNIT = Pattern.compile("(?:([KMGT])|(?i:([kmgt])?(i)?b))(?:/s)?");
 
+    private static final Pattern SPACE_BEFORE_UNIT =
+            Pattern.compile("(?<=\\s[0-9.]{1,20})\\s(?=(?:ms|s|min|h|%|(?i:[kmgt]i?b)(?:/s)?)(?:\\s|$))");
+
     private final int line;
     private final List<String> words;
     private final Map<String, Double> variables;
@@ -36,7 +39,8 @@ final class Statement {
 
     Statement(int line, String text, Map<String, Double> variables) {
         this.line = line;
-        this.words = Arrays.asList(text.strip().split("\\s+", -1));
+        this.words = Arrays.asList(
+                SPACE_BEFORE_UNIT.matcher(text.strip()).replaceAll("").split("\\s+", -1));
         this.variables = variables;
     }
 

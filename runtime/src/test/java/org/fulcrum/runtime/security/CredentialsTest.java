@@ -206,6 +206,12 @@ class CredentialsTest {
         String output = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, openssl.waitFor(), output);
         Credentials n1 = load(pemFiles("n1"), N1);
+        Path chain = directory.resolve("n2.pem");
+        String middle = Files.readString(directory.resolve("middle.pem"));
+        String leaf = Files.readString(chain).replace(middle, "");
+        Files.writeString(chain, leaf);
+        assertFails("the intermediate CA CN=middle is missing", () -> load(pemFiles("n2"), N2));
+        Files.writeString(chain, middle.strip() + leaf, StandardCharsets.UTF_16);
         Credentials n2 = load(pemFiles("n2"), N2);
         assertConnects(n1, n2);
 

@@ -62,7 +62,7 @@ class MemberTableGossipTest {
     void nothingMovesInSteadyScenarioWithRealTables() throws InvalidLineException {
         assertEquals(
                 0,
-                run(Experiment.builtIn("steady").orElseThrow() + "\nuntil 10min", "real")
+                run(Experiment.builtIn("steady").orElseThrow().replaceFirst("(?m)^until .*", "until 10min"), "real")
                         .moves());
     }
 

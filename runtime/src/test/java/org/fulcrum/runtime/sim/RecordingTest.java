@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.domains.Domain;
@@ -345,5 +347,16 @@ class RecordingTest {
         }
         assertEquals(
                 Replay.MAX_GAP_SECONDS, Replay.of(Recording.read(List.of(file))).seconds());
+    }
+
+    @Test
+    void packedRecordingFromWindowsIsRead() throws IOException {
+        Path file = recordHundredSeconds();
+        Path packed = directory.resolve("other.gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
+            out.write(Files.readString(file).replace("\n", "\r\n").getBytes(StandardCharsets.UTF_16));
+        }
+
+        assertEquals(Recording.read(List.of(file)), Recording.read(List.of(packed)));
     }
 }

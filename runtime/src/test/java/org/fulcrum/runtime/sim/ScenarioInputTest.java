@@ -35,9 +35,11 @@ class ScenarioInputTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"8G, 8589934592", "8GiB, 8589934592", "8gb, 8000000000", "2*4kB, 8000", "3000B, 3000"})
+    @CsvSource({"8G, 8589934592", "8 GiB, 8589934592", "8gb, 8000000000", "2*4kB, 8000", "3000B, 3000"})
     void sizeIsRead(String text, double bytes) throws InvalidLineException {
-        assertEquals(bytes, new Statement(1, text, Map.of()).size("memory", 0, 1e15));
+        Statement statement = new Statement(1, "memory " + text, Map.of());
+
+        assertEquals(bytes, statement.size(statement.property(), 0, 1e15));
     }
 
     @Test

@@ -31,7 +31,11 @@ public final class SystemAccounts {
     private static final Pattern NUMBER_AND_NAME = Pattern.compile("[=,]([0-9]+)\\((.*?)\\)(?=[ ,]|$)");
     private static final Account ROOT = new Account("root", 0, Set.of());
 
-    private record Lookup(long startNanos, CompletableFuture<Optional<Account>> answer) {}
+    private record Lookup(long startNanos, CompletableFuture<Optional<Account>> answer, Optional<Account> earlier) {
+        Optional<Account> known() {
+            return answer.getNow(earlier);
+        }
+    }
 
     private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
 
@@ -42,20 +46,27 @@ public final class SystemAccounts {
         if (user.equals("0") || user.equals(ROOT.name())) {
             return Optional.of(ROOT);
         }
+        return lookUp(user).answer().join();
+    }
+
+    /** Returns the last answer, and starts a lookup if one is due. */
+    public Optional<Account> findWithoutWaiting(String user) {
+        return lookUp(user).known();
+    }
+
+    private Lookup lookUp(String user) {
         long now = System.nanoTime();
         if (lookups.size() > MAX_USERS) {
             lookups.clear();
         }
         return lookups.compute(
-                        user,
-                        (key, last) -> last != null && now - last.startNanos() < MAX_AGE.toNanos()
-                                ? last
-                                : new Lookup(
-                                        now,
-                                        CompletableFuture.supplyAsync(
-                                                () -> askOrKeep(key, last), Thread::startVirtualThread)))
-                .answer()
-                .join();
+                user,
+                (key, last) -> last != null && now - last.startNanos() < MAX_AGE.toNanos()
+                        ? last
+                        : new Lookup(
+                                now,
+                                CompletableFuture.supplyAsync(() -> askOrKeep(key, last), Thread::startVirtualThread),
+                                last == null ? Optional.empty() : last.known()));
     }
 
     private static Optional<Account> askOrKeep(String user, @Nullable Lookup last) {

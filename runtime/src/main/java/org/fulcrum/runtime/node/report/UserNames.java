@@ -1,18 +1,25 @@
 package org.fulcrum.runtime.node.report;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import org.fulcrum.runtime.node.access.SystemAccounts;
+import org.fulcrum.runtime.platform.TextFile;
+import org.fulcrum.runtime.security.Account;
 
-/** User names from /etc/passwd. The file is read at most once every 10 s. Not thread-safe. */
+/**
+ * Finds user names without waiting. Reads /etc/passwd at most once every 10 s. Asks the system for other users, such as
+ * those of LDAP, and returns their numbers until it has answered. Not thread-safe.
+ */
 public final class UserNames {
     private static final long MAX_AGE_NANOS = 10_000_000_000L;
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
     private final Path file;
+    private final SystemAccounts accounts = new SystemAccounts();
     private Map<Integer, String> names = Map.of();
     private long readAt = System.nanoTime() - MAX_AGE_NANOS;
 
@@ -26,14 +33,17 @@ public final class UserNames {
             names = read();
             readAt = System.nanoTime();
         }
-        return names.getOrDefault(uid, Integer.toString(uid));
+        String number = Integer.toString(uid);
+        return Optional.ofNullable(names.get(uid))
+                .or(() -> accounts.findWithoutWaiting(number).map(Account::name))
+                .orElse(number);
     }
 
     private Map<Integer, String> read() {
         Map<Integer, String> read = new HashMap<>();
         try {
             if (Files.size(file) <= MAX_BYTES) {
-                Files.readString(file, StandardCharsets.ISO_8859_1).lines().forEach(line -> addUser(line, read));
+                TextFile.decode(Files.readAllBytes(file)).lines().forEach(line -> addUser(line, read));
             }
         } catch (IOException unreadable) {
             return names;
