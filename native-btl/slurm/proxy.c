@@ -26,7 +26,7 @@
 enum { LAUNCHER_WORDS = 5, POLL_MILLIS = 250, ANSWER_TIMEOUT_MILLIS = 20000, ARRIVAL_TIMEOUT_SECONDS = 1800 };
 enum { EXIT_CANNOT_EXECUTE = 126 };
 
-/* What the node reports about a job. */
+/* The report of the node about a job. */
 struct job_state {
 	pid_t pid; /* the script, if it runs on this node */
 	bool is_moving, has_ended;

@@ -1,18 +1,14 @@
 package org.fulcrum.runtime.slurm;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InterruptedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -162,25 +158,13 @@ public final class SlurmController {
     private static String run(String... words) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("SQUEUE_") || name.startsWith("SCONTROL_"));
-        Process process = ChildProcesses.start(builder);
-        CompletableFuture<?> unusedTimeout = process.onExit()
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .exceptionally(_ -> process.destroyForcibly());
-        try (InputStream in = process.getInputStream()) {
-            process.getOutputStream().close();
-            String output = new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
-            int status = process.waitFor();
-            if (status != 0) {
-                throw new SlurmException(
-                        "`" + words[0] + " " + String.join(" ", List.of(words).subList(1, 3)) + "` has failed: "
-                                + (output.isEmpty()
-                                        ? "timed out"
-                                        : output.lines().toList().getLast()));
-            }
-            return output;
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while " + words[0] + " was running");
+        Optional<ChildProcesses.Result> result = ChildProcesses.run(builder, Duration.ofSeconds(TIMEOUT_SECONDS));
+        String output = result.map(ended -> ended.output().strip()).orElse("timed out");
+        if (result.isEmpty() || result.get().status() != 0) {
+            throw new SlurmException(
+                    "`" + words[0] + " " + String.join(" ", List.of(words).subList(1, 3)) + "` has failed: "
+                            + output.substring(output.lastIndexOf('\n') + 1));
         }
+        return output;
     }
 }

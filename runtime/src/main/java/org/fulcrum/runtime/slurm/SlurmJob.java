@@ -81,8 +81,8 @@ public record SlurmJob(
             "DEADLINE",
             "OUT_OF_MEMORY",
             "REVOKED");
-    private static final Pattern MEMORY = Pattern.compile("(?:^|,)mem=([0-9.]+)([KMGTP]?)");
-    private static final Pattern TIME = Pattern.compile("(?:(\\d+)-)?(?:(\\d+):)?(\\d+):(\\d+)");
+    private static final Pattern MEMORY = Pattern.compile("(?:^|,)mem=([0-9]{1,18}(?:\\.[0-9]{1,9})?)([KMGTP]?)");
+    private static final Pattern TIME = Pattern.compile("(?:(\\d{1,9})-)?(?:(\\d{1,9}):)?(\\d{1,9}):(\\d{1,9})");
 
     /** Reads a line of {@code squeue}. */
     public static SlurmJob parse(String line) {

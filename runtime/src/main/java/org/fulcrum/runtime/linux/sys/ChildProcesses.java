@@ -1,6 +1,12 @@
 package org.fulcrum.runtime.linux.sys;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
@@ -20,6 +26,23 @@ public final class ChildProcesses {
             return builder.start();
         } finally {
             LOCK.readLock().unlock();
+        }
+    }
+
+    /** The exit status and the standard output of a child process. */
+    public record Result(int status, String output) {}
+
+    /** Runs a command without input. If it has not ended in time, kills it and returns empty. */
+    public static Optional<Result> run(ProcessBuilder builder, Duration timeout) throws IOException {
+        Process process = start(builder);
+        CompletableFuture<Boolean> isInTime = process.onExit()
+                .thenApply(_ -> true)
+                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((_, _) -> process.toHandle().destroyForcibly());
+        try (InputStream in = process.getInputStream()) {
+            process.getOutputStream().close();
+            String output = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            return isInTime.join() ? Optional.of(new Result(process.exitValue(), output)) : Optional.empty();
         }
     }
 

@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.node.access;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,7 @@ public final class SystemAccounts {
     private static final Duration MAX_AGE = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_USERS = 4096;
-    private static final Pattern NUMBER_AND_NAME = Pattern.compile("[=,]([0-9]+)\\((.*?)\\)(?=[ ,]|$)");
+    private static final Pattern NUMBER_AND_NAME = Pattern.compile("[=,]([0-9]{1,10})\\((.{0,256}?)\\)(?=[ ,]|$)");
     private static final Account ROOT = new Account("root", 0, Set.of());
 
     private record Lookup(long startNanos, CompletableFuture<Optional<Account>> answer, Optional<Account> earlier) {
@@ -72,7 +71,7 @@ public final class SystemAccounts {
     private static Optional<Account> askOrKeep(String user, @Nullable Lookup last) {
         try {
             return ask(user);
-        } catch (IOException | InterruptedException failed) {
+        } catch (IOException failed) {
             LOG.warn(
                     LogEvent.ACCOUNT_LOOKUP_FAILED,
                     "cannot look up user {}, trying again in 60 s: {}",
@@ -82,18 +81,12 @@ public final class SystemAccounts {
         }
     }
 
-    private static Optional<Account> ask(String user) throws IOException, InterruptedException {
+    private static Optional<Account> ask(String user) throws IOException {
         ProcessBuilder command = new ProcessBuilder("id", "--", user).redirectError(ProcessBuilder.Redirect.DISCARD);
         command.environment().put("LC_ALL", "C");
-        Process id = ChildProcesses.start(command);
-        try {
-            if (!id.waitFor(TIMEOUT)) {
-                throw new IOException("`id` did not answer within " + TIMEOUT.toSeconds() + " s");
-            }
-            return parse(new String(id.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
-        } finally {
-            id.destroyForcibly();
-        }
+        return parse(ChildProcesses.run(command, TIMEOUT)
+                .orElseThrow(() -> new IOException("`id` did not answer within " + TIMEOUT.toSeconds() + " s"))
+                .output());
     }
 
     /** Reads a line such as {@code uid=1000(ann) gid=100(users) groups=100(users),27(sudo)}. */
@@ -102,7 +95,7 @@ public final class SystemAccounts {
                 NUMBER_AND_NAME.matcher(line.strip()).results().toList();
         return names.stream()
                 .findFirst()
-                .filter(user -> user.start() == "uid".length())
+                .filter(user -> user.start() == "uid".length() && Long.parseLong(user.group(1)) >> Integer.SIZE == 0)
                 .map(user -> new Account(
                         user.group(2),
                         Integer.parseUnsignedInt(user.group(1)),

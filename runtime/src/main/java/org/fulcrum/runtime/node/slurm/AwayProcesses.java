@@ -56,7 +56,7 @@ public final class AwayProcesses implements Peers {
     private final String self;
     private final NodeRequests requests;
     private final BooleanSupplier maySpread;
-    private final Map<String, Set<String>> allocations = latestJobs();
+    private final Allocations allocations = new Allocations(AwayProcesses::askForNodes, System::nanoTime);
     private final Map<String, AwayAccount> accounts = latestJobs();
     private final Map<Integer, Optional<String>> ties = new ConcurrentHashMap<>();
     private Set<String> awayJobs = Set.of();
@@ -69,7 +69,8 @@ public final class AwayProcesses implements Peers {
         this.maySpread = maySpread;
     }
 
-    private static <T> Map<String, T> latestJobs() {
+    /** Returns a map that forgets the jobs that were not used for the longest time. */
+    static <T> Map<String, T> latestJobs() {
         return Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
             private static final long serialVersionUID = 1;
 
@@ -103,22 +104,14 @@ public final class AwayProcesses implements Peers {
         if (!isBound(pid)) {
             return _ -> true;
         }
-        Set<String> nodes = JobGroups.of(pid).map(job -> allocation(job.id())).orElse(Set.of());
+        Set<String> nodes =
+                JobGroups.of(pid).map(job -> allocations.current(job.id())).orElse(Set.of());
         return node -> nodes.contains(SlurmController.slurmName(node));
     }
 
-    private Set<String> allocation(String slurmId) {
-        try {
-            if (!allocations.containsKey(slurmId)) {
-                Optional<SlurmJob> job = SlurmController.job(slurmId).filter(SlurmJob::isRunning);
-                if (job.isPresent()) {
-                    allocations.put(slurmId, SlurmController.names(job.get().nodeList()));
-                }
-            }
-        } catch (IOException e) {
-            LOG.debug("the nodes of Slurm job {} are unknown: {}", slurmId, e.getMessage());
-        }
-        return allocations.getOrDefault(slurmId, Set.of());
+    private static Optional<Set<String>> askForNodes(String slurmId) throws IOException {
+        Optional<SlurmJob> job = SlurmController.job(slurmId).filter(SlurmJob::isRunning);
+        return job.isPresent() ? Optional.of(SlurmController.names(job.get().nodeList())) : Optional.empty();
     }
 
     AwayUsage usage(String slurmId) {
@@ -133,7 +126,7 @@ public final class AwayProcesses implements Peers {
         Optional<JobGroups> job = JobGroups.of(pid);
         if (job.isPresent()) {
             String name = "Slurm job " + job.get().id();
-            boolean isAllocated = allocation(job.get().id()).contains(SlurmController.slurmName(node));
+            boolean isAllocated = allocations.current(job.get().id()).contains(SlurmController.slurmName(node));
             boolean isAutomatic = request.motive()
                     .filter(motive -> motive.cause() != MoveCause.DRAIN)
                     .isPresent();
@@ -160,7 +153,7 @@ public final class AwayProcesses implements Peers {
     private CompletableFuture<String> send(String host, JobGroups job, List<Integer> pids) {
         JobLimits limits = new JobLimits(
                 job.id(),
-                allocations.getOrDefault(job.id(), Set.of()).contains(SlurmController.slurmName(host)),
+                allocations.known(job.id()).contains(SlurmController.slurmName(host)),
                 job.processors().cardinality(),
                 job.limitBytes(),
                 pids,

@@ -5,7 +5,7 @@ import org.fulcrum.runtime.move.job.Job;
 
 /** The jobs of this node, as the handover of Slurm jobs sees them. Implementations are thread-safe. */
 public interface LocalJobs {
-    /** What has become of a job. */
+    /** The present state of a job. */
     enum Fate {
         RUNS_HERE,
         HAS_LEFT,

@@ -1,0 +1,25 @@
+package org.fulcrum.runtime.linux.sys;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ChildProcessesRunTest {
+    @Test
+    void outputLargerThanAPipeIsReturnedWithTheStatus() throws IOException {
+        ChildProcesses.Result result = ChildProcesses.run(
+                        new ProcessBuilder("sh", "-c", "cat; head -c 200000 /dev/zero; exit 3"), Duration.ofMinutes(1))
+                .orElseThrow();
+        assertEquals(
+                List.of(3, 200_000), List.of(result.status(), result.output().length()));
+    }
+
+    @Test
+    void commandThatHangsIsKilled() throws IOException {
+        assertEquals(Optional.empty(), ChildProcesses.run(new ProcessBuilder("sleep", "600"), Duration.ofMillis(50)));
+    }
+}
