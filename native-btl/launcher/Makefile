@@ -5,7 +5,7 @@ include ../common.mk
 
 ALL_CFLAGS = $(CFLAGS) $(WARN) -pthread -DFULCRUM_VERSION='"$(VERSION)"'
 
-PROGRAMS := fulcrum-run fulcrum-vessel fulcrum-idler
+PROGRAMS := fulcrum-run fulcrum-java fulcrum-vessel fulcrum-idler
 
 all: $(PROGRAMS:%=$(OUT)/%) $(addprefix $(OUT)/,fulcrum-job fulcrum-keeper fulcrum-mpirun fulcrum-slurm mpich-finalize.so parasite.bin usage.bin)
 
@@ -13,7 +13,7 @@ $(OUT)/%: %.c Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
 
 # fulcrum-run sends requests to the node with the same code as libfulcrum.
-$(OUT)/fulcrum-run: ../self/conversation.c ../self/conversation.h numpy_version.c numpy_version.h
+$(OUT)/fulcrum-run: ../self/conversation.c ../self/conversation.h ../self/output.h numpy_version.c numpy_version.h
 
 # fulcrum-run and fulcrum-job are the two ends of a job with another home node.
 JOB := $(addprefix ../job/,channel.c reader.c relay.c shared_files.c tls.c) $(wildcard ../job/*.h)
@@ -25,7 +25,7 @@ $(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) Makefile | $(OUT)
 $(OUT)/fulcrum-keeper: $(wildcard ../keeper/*.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
 
-$(OUT)/fulcrum-mpirun: $(wildcard ../mpirun/*.[ch] ../openmpi/best_nodes.[ch] ../self/conversation.[ch]) Makefile | $(OUT)
+$(OUT)/fulcrum-mpirun: $(wildcard ../mpirun/*.[ch] ../openmpi/best_nodes.[ch] ../self/conversation.[ch] ../self/output.h) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
 
 $(OUT)/fulcrum-slurm: $(wildcard ../slurm/*.[ch] ../keeper/signals.[ch] ../self/conversation.[ch]) Makefile | $(OUT)

@@ -25,6 +25,7 @@
 
 #include "../job/remote_start.h"
 #include "../self/conversation.h"
+#include "../self/output.h"
 #include "numpy_version.h"
 
 #define ANSWER_TIMEOUT_MILLIS 20000
@@ -348,10 +349,10 @@ static int parse(int argc, char **argv, struct options *options)
 			break;
 		case 'h':
 			usage(stdout);
-			exit(EXIT_SUCCESS);
+			exit(status_after_output(EXIT_SUCCESS));
 		case 'v':
 			puts("fulcrum-run " FULCRUM_VERSION);
-			exit(EXIT_SUCCESS);
+			exit(status_after_output(EXIT_SUCCESS));
 		default:
 			usage(stderr);
 			exit(EXIT_USAGE);

@@ -8,8 +8,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
+
+#include "../self/output.h"
 
 static const struct mpi *const mpis[] = {&open_mpi_4, &open_mpi_5, &mpich};
 
@@ -84,10 +85,10 @@ static bool parse_option(const char *word, struct launch *launch, bool *only_pri
 		*only_print = true;
 	} else if (strcmp(word, "--help") == 0) {
 		usage(stdout);
-		exit(EXIT_SUCCESS);
+		exit(status_after_output(EXIT_SUCCESS));
 	} else if (strcmp(word, "--version") == 0) {
 		puts("fulcrum-mpirun " FULCRUM_VERSION);
-		exit(EXIT_SUCCESS);
+		exit(status_after_output(EXIT_SUCCESS));
 	} else {
 		return false;
 	}
@@ -137,27 +138,6 @@ static _Noreturn void become_rank(const struct launch *launch)
 	become(&command, "");
 }
 
-/* mpirun would read the mark as a part of the first name, and then put all ranks on this node without a message. */
-static void refuse_marked_host_files(char **arguments)
-{
-	for (char **word = arguments; word[0] != NULL && word[1] != NULL; word++) {
-		FILE *file = is_option_in(*word, " hostfile machinefile default-hostfile rankfile ") ||
-					     (word == arguments && is_option_in(*word, " f "))
-				     ? fopen(word[1], "re")
-				     : NULL;
-		struct stat status;
-		int first;
-
-		if (file == NULL)
-			continue;
-		first = fstat(fileno(file), &status) == 0 && S_ISREG(status.st_mode) ? getc(file) : EOF;
-		if (first == 0xef || first == 0xfe || first == 0xff)
-			die(EXIT_USAGE, "%s:1: the file begins with a byte order mark; save it as UTF-8 without one",
-			    word[1]);
-		fclose(file);
-	}
-}
-
 int main(int argc, char **argv)
 {
 	const char *chosen = getenv("FULCRUM_MPIRUN");
@@ -168,7 +148,6 @@ int main(int argc, char **argv)
 	while (taken < argc && parse_option(argv[taken], &launch, &only_print))
 		taken++;
 	launch.arguments = argv + taken;
-	refuse_marked_host_files(launch.arguments);
 	if (taken == argc && !only_print) {
 		usage(stderr);
 		return EXIT_USAGE;
@@ -177,8 +156,9 @@ int main(int argc, char **argv)
 		recognise_mpi(&launch);
 	launch.mpi->handle_settings(&launch, only_print ? print_setting : set);
 	if (only_print)
-		return EXIT_SUCCESS;
+		return status_after_output(EXIT_SUCCESS);
 	if (launch.is_rank)
 		become_rank(&launch);
+	use_plain_host_files(&launch);
 	become_mpirun(&launch);
 }

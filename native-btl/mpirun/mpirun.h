@@ -45,6 +45,11 @@ struct mpi {
 
 extern const struct mpi open_mpi_4, open_mpi_5, mpich;
 
+/* host_files.c */
+
+/* Replaces host files in the arguments and in the environment with copies, if mpirun would misread them. */
+void use_plain_host_files(const struct launch *launch);
+
 /* recognise.c */
 
 /* Sets launch->mpi and launch->version. Exits if the MPI is not supported. */

@@ -24,7 +24,7 @@ $(OUT)/libfulcrum.a: libfulcrum.c $(INSIDE) $(HEADERS) Makefile | $(OUT)
 	$(AR) rcs $@ $(OUT)/libfulcrum.o
 	rm -f $(OUT)/libfulcrum.o
 
-$(OUT)/fulcrum-self: fulcrum-self.c $(INSIDE) $(HEADERS) Makefile | $(OUT)
+$(OUT)/fulcrum-self: fulcrum-self.c output.h $(INSIDE) $(HEADERS) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
 
 $(OUT):

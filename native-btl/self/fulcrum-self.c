@@ -11,6 +11,7 @@
 #include "ask.h"
 #include "conversation.h"
 #include "fulcrum.h"
+#include "output.h"
 
 static void usage(FILE *to)
 {
@@ -76,10 +77,10 @@ static bool wants_json(int argc, char **argv)
 			break;
 		case 'h':
 			usage(stdout);
-			exit(EXIT_SUCCESS);
+			exit(status_after_output(EXIT_SUCCESS));
 		case 'v':
 			puts("fulcrum-self " FULCRUM_VERSION);
-			exit(EXIT_SUCCESS);
+			exit(status_after_output(EXIT_SUCCESS));
 		default:
 			usage(stderr);
 			exit(FULCRUM_USAGE);
@@ -132,5 +133,5 @@ int main(int argc, char **argv)
 	question.verb = verb->verb;
 	question.name = verb->name;
 	question.value = argv[1]; /* NULL if there is no argument, because argv ends with NULL */
-	return run_request(&question, json);
+	return status_after_output(run_request(&question, json));
 }

@@ -93,7 +93,7 @@ copy_programs() {
     cp -p "$jar" "$state/lib/" # with its time, because the caches belong to this jar
     cp "$repository"/packaging/jvm/{common,cli,node}.options "$state/lib/"
     find "$aot" -name '*.aot' -exec cp {} "$state/lib/" \; 2>/dev/null || true
-    cp "$repository"/native-btl/target/native/{fulcrum-{run,self,mpirun,slurm},mpich-finalize.so} "$state/bin/"
+    cp "$repository"/native-btl/target/native/{fulcrum-{run,java,self,mpirun,slurm},mpich-finalize.so} "$state/bin/"
     cp -r "$repository"/native-btl/target/native/openmpi* "$state/bin/"
     cat >"$state/bin/fulcrum" <<TEXT
 #!/bin/sh
@@ -110,15 +110,15 @@ mpirun)
 node)
     export MALLOC_ARENA_MAX=2
     set -- "@$state/lib/node.options" -jar "$state/lib/fulcrum-runtime.jar" "\$@"
-    cache=$state/lib/node.aot
+    cache=$state/lib/node.aot starter=
     ;;
 *)
     set -- "@$state/lib/cli.options" -jar "$state/lib/fulcrum-runtime.jar" "\$@"
-    cache=$state/lib/cli.aot
+    cache=$state/lib/cli.aot starter=$state/bin/fulcrum-java
     ;;
 esac
 [ ! -e "\$cache" ] || set -- -XX:AOTCache="\$cache" "\$@"
-exec "$java" "@$state/lib/common.options" \${FULCRUM_JVM_OPTIONS:-} "\$@"
+exec \${starter:+"\$starter"} "$java" "@$state/lib/common.options" \${FULCRUM_JVM_OPTIONS:-} "\$@"
 TEXT
     chmod +x "$state/bin/fulcrum"
   fi

@@ -13,6 +13,8 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "../../native-btl/self/output.h"
+
 enum { MAX_OWN_WORDS = 8 };
 
 /* The directory above this program's directory, usually /usr/lib/fulcrum. */
@@ -58,6 +60,8 @@ static int become_jvm(bool node, int argc, char **argv)
 	char **words = require(calloc(MAX_OWN_WORDS + strlen(options) + argc, sizeof(*words)), "allocate memory");
 	char **next = words + 1;
 
+	if (!node)
+		*next++ = installed("", "java/bin/java");
 	*next++ = installed("@", "common.options");
 	*next++ = installed("@", node ? "node.options" : "cli.options");
 	*next++ = installed("-XX:AOTCache=", node ? "node.aot" : "cli.aot");
@@ -69,7 +73,7 @@ static int become_jvm(bool node, int argc, char **argv)
 		*next++ = argv[i];
 	if (node)
 		setenv("MALLOC_ARENA_MAX", "2", true); /* few arenas keep an idle node small */
-	return become("java/bin/java", words, "fulcrum-node");
+	return become(node ? "java/bin/java" : "bin/fulcrum-java", words, "fulcrum-node");
 }
 
 /* Prints the stored list of verbs. The JVM would have to build all verbs for it. */
@@ -79,7 +83,7 @@ static int print_help(void)
 
 	for (int character; (character = getc(help)) != EOF;)
 		putchar(character);
-	return fflush(stdout) == 0 ? EXIT_SUCCESS : EX_IOERR;
+	return status_after_output(EXIT_SUCCESS);
 }
 
 int main(int argc, char **argv)
@@ -87,13 +91,17 @@ int main(int argc, char **argv)
 	const char *verb = argc > 1 ? argv[1] : "help";
 
 	find_home();
+	if (argc == 3 && strcmp(verb, "help") == 0 && argv[2][0] != '-') { /* the native verbs have their own help */
+		verb = argv[1] = argv[2];
+		argv[2] = "--help";
+	}
 	if (strcmp(verb, "run") == 0)
 		return become("bin/fulcrum-run", argv + 1, "fulcrum-node");
 	if (strcmp(verb, "mpirun") == 0)
 		return become("bin/fulcrum-mpirun", argv + 1, "fulcrum-node");
 	if (strcmp(verb, "console") == 0)
 		return become("../../bin/fulcrum-console", argv + 1, "fulcrum-console");
-	if (strcmp(verb, "help") == 0 || strcmp(verb, "--help") == 0 || strcmp(verb, "-h") == 0)
+	if (argc <= 2 && (strcmp(verb, "help") == 0 || strcmp(verb, "--help") == 0 || strcmp(verb, "-h") == 0))
 		return print_help();
 	return become_jvm(strcmp(verb, "node") == 0, argc, argv);
 }

@@ -26,7 +26,7 @@ add_manuals() { # COMMAND
 stage_node() {
   local home=$usr/lib/fulcrum caches
   files "$home" "$repository/runtime/target/fulcrum-runtime.jar" "$repository"/packaging/jvm/{common,cli,node}.options
-  programs "$home/bin" "$native"/fulcrum-{run,mpirun,job,self,slurm}
+  programs "$home/bin" "$native"/fulcrum-{run,mpirun,java,job,self,slurm}
   files "$home/bin/openmpi" "$native"/openmpi/*.so
   files "$home/bin" "$native/mpich-finalize.so"
   [ "${FULCRUM_OPENMPI5:-}" = no ] || "$repository/packaging/openmpi5.sh" "$home/bin"
