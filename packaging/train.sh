@@ -61,7 +61,7 @@ program=$!
 "$java" "${flags[@]}" -XX:AOTCacheOutput="$work/cli.aot" -cp "$jar" org.fulcrum.runtime.node.TrainingRun \
   --version --help 'ps --help' 'ps --wrong' "adopt $program" "class $program normal" "explain $program" \
   "migrate $program best" {nodes,ps,jobs,sites,policy,decisions,events,'top --once','key status'}{,' --json'} \
-  'drain trainee --plan' 'cordon trainee' 'undrain trainee' >>"$work/log" 2>&1 9>&- || true
+  status 'ps --user root --name sleep -o pid --sort cpu' 'drain trainee --plan' 'cordon trainee' 'undrain trainee' >>"$work/log" 2>&1 9>&- || true
 kill "$program" 2>/dev/null || true
 kill "$node" 2>/dev/null || true
 until_done "$end_seconds" ended || kill -9 "$node" 2>/dev/null || true

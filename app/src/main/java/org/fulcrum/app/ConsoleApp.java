@@ -1,6 +1,5 @@
 package org.fulcrum.app;
 
-import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -12,10 +11,12 @@ import java.util.function.Consumer;
 import javafx.application.Application;
 import javafx.application.Platform;
 import javafx.stage.Stage;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.api.connection.ConsoleKey;
+import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.SnapshotFeed;
@@ -56,15 +57,16 @@ public final class ConsoleApp extends Application {
         this.form = form;
         windows().showForm(form);
         try {
+            options.warnings().forEach(line -> System.err.println("fulcrum: warning: " + line));
             key = options.key();
             if (options.login != null) {
                 logIn(form, options.login);
             } else {
                 options.settings().ifPresent(this::join);
             }
-        } catch (IOException | IllegalArgumentException unreadable) {
-            String source = options.config == null ? "" : " from " + options.config;
-            form.showFailure("cannot read the connection settings" + source + ": " + unreadable.getMessage());
+        } catch (InvalidFileException | IllegalArgumentException unreadable) {
+            form.showFailure(
+                    "cannot read the connection settings: " + PlainText.of(String.valueOf(unreadable.getMessage())));
         }
     }
 

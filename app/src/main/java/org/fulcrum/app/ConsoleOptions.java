@@ -1,16 +1,18 @@
 package org.fulcrum.app;
 
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Release;
 import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.runtime.api.connection.ConsoleKey;
+import org.fulcrum.runtime.input.file.ConfigKeys;
+import org.fulcrum.runtime.input.file.InvalidFileException;
+import org.fulcrum.runtime.input.file.PropertyLines;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -23,6 +25,9 @@ import picocli.CommandLine.Option;
         description = "Opens the console, which shows a cluster and moves its processes. Without a seed, the console"
                 + " asks for the cluster.")
 final class ConsoleOptions {
+    private static final int MAX_PORT = 65_535;
+    private static final int MAX_WARNINGS = 50;
+
     @Option(
             names = "--config",
             paramLabel = "FILE",
@@ -117,7 +122,8 @@ final class ConsoleOptions {
 
     /** Returns a command-line parser that fills these options. */
     CommandLine parser() {
-        CommandLine parser = new CommandLine(this).registerConverter(WindowSize.class, WindowSize::parse);
+        CommandLine parser =
+                new CommandLine(this).setExpandAtFiles(false).registerConverter(WindowSize.class, WindowSize::parse);
         parser.getCommandSpec().version("fulcrum-console " + Release.current().describe());
         return parser;
     }
@@ -126,37 +132,52 @@ final class ConsoleOptions {
      * Returns the connection settings from the command line and the configuration file; empty if there is no seed.
      * Options on the command line override the file.
      *
-     * @throws IOException if the file cannot be read or contains an invalid port
+     * @throws InvalidFileException if the file cannot be read or contains an invalid value
      */
-    Optional<ConnectionSettings> settings() throws IOException {
-        Properties file = read(config);
-        List<String> seedList = seeds.isEmpty() ? split(file.getProperty("seeds", "")) : seeds;
+    Optional<ConnectionSettings> settings() throws InvalidFileException {
+        PropertyLines file = file();
+        List<String> seedList = seeds.isEmpty() ? split(value(file, "seeds", "")) : seeds;
         if (seedList.isEmpty()) {
             return Optional.empty();
         }
+        String port = value(file, "cluster.port", "0");
+        if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > MAX_PORT) {
+            throw file.wrong("cluster.port", port, "a TCP port, 1 to " + MAX_PORT + ", or 0 for a free one");
+        }
         return Optional.of(new ConnectionSettings(
-                firstSet(name, file.getProperty("node.name"), defaultName()),
-                firstSet(cluster, file.getProperty("cluster.name"), "fulcrum"),
-                firstSet(bind, file.getProperty("bind.address"), "auto"),
-                port(firstSet(null, file.getProperty("cluster.port"), "0")),
+                Objects.requireNonNullElse(name, value(file, "node.name", defaultName())),
+                Objects.requireNonNullElse(cluster, value(file, "cluster.name", "fulcrum")),
+                Objects.requireNonNullElse(bind, value(file, "bind.address", "auto"))
+                        .replaceFirst("(?i)^auto$", "auto"),
+                Integer.parseInt(port),
                 seedList,
                 key()));
     }
 
+    /** Returns a line for each entry of the configuration file that has no effect. */
+    List<String> warnings() throws InvalidFileException {
+        PropertyLines file = file();
+        return Stream.concat(
+                        file.unknownKeys(ConfigKeys.ALL).map(unknown -> String.valueOf(unknown.getMessage())),
+                        file.repeatedKeys().stream())
+                .limit(MAX_WARNINGS)
+                .map(PlainText::of)
+                .toList();
+    }
+
     /** Returns the key that the command line or the configuration file names. */
-    ConsoleKey key() throws IOException {
+    ConsoleKey key() throws InvalidFileException {
         if (certificate != null) {
             return new ConsoleKey.Person(certificate);
         }
         if (clusterKey != null) {
             return new ConsoleKey.Cluster(clusterKey);
         }
-        Properties file = read(config);
-        if (insecure || file.getProperty("security", "").strip().equals("off")) {
+        PropertyLines file = file();
+        if (insecure || !file.isOn("security", true)) {
             return new ConsoleKey.None();
         }
-        String path = file.getProperty("cluster.key", "").strip();
-        return path.isEmpty() ? new ConsoleKey.Default() : new ConsoleKey.Cluster(Path.of(path));
+        return file.path("cluster.key").<ConsoleKey>map(ConsoleKey.Cluster::new).orElseGet(ConsoleKey.Default::new);
     }
 
     /**
@@ -167,22 +188,8 @@ final class ConsoleOptions {
         return "console-" + ProcessHandle.current().pid();
     }
 
-    private static Properties read(@Nullable Path path) throws IOException {
-        Properties properties = new Properties();
-        if (path != null) {
-            try (Reader reader = Files.newBufferedReader(path)) {
-                properties.load(reader);
-            }
-        }
-        properties.replaceAll((key, value) -> ConnectionSettings.withoutComment((String) value));
-        return properties;
-    }
-
-    private static int port(String text) throws IOException {
-        if (!text.strip().matches("[0-9]{1,5}")) {
-            throw new IOException("cluster.port is not a number: " + text);
-        }
-        return Integer.parseInt(text.strip());
+    private PropertyLines file() throws InvalidFileException {
+        return config == null ? new PropertyLines(Path.of(""), List.of()) : PropertyLines.readConfiguration(config);
     }
 
     /** Splits a comma-separated list. Removes empty parts, and spaces around the parts. */
@@ -195,10 +202,10 @@ final class ConsoleOptions {
                         .toList();
     }
 
-    private static String firstSet(@Nullable String option, @Nullable String inFile, String defaultValue) {
-        if (option != null) {
-            return option;
-        }
-        return inFile != null && !inFile.isBlank() ? inFile.strip() : defaultValue;
+    private static String value(PropertyLines file, String key, String defaultValue) {
+        return file.get(key)
+                .map(PropertyLines.Entry::value)
+                .filter(text -> !text.isEmpty())
+                .orElse(defaultValue);
     }
 }

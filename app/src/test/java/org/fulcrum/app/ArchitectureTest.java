@@ -19,7 +19,8 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> RUNTIME_INTERNALS = DescribedPredicate.describe(
             "belong to the runtime but not to its API",
             c -> (c.getPackageName() + ".").startsWith("org.fulcrum.runtime.")
-                    && !c.getPackageName().startsWith("org.fulcrum.runtime.api"));
+                    && !c.getPackageName().startsWith("org.fulcrum.runtime.api")
+                    && !c.getPackageName().startsWith("org.fulcrum.runtime.input"));
 
     @ArchTest
     static final ArchRule ONLY_SHUTDOWN_ENDS_THE_PROGRAM = noClasses()

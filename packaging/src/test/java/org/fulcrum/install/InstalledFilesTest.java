@@ -118,6 +118,13 @@ class InstalledFilesTest {
     }
 
     @Test
+    void helpReachesAllVerbsAndCommandsWorkUnderALimit() {
+        assertContains("--allow-cpu-mismatch", server.run("fulcrum help migrate"));
+        assertContains("usage: fulcrum-run", server.run("fulcrum help run"));
+        assertContains("\"name\": \"n1\"", server.run("ulimit -v 600000; fulcrum --json nodes N1"));
+    }
+
+    @Test
     void bashCompletesVerbsAndOptions() {
         String complete = """
                 set +e; . /usr/share/bash-completion/completions/fulcrum

@@ -21,11 +21,17 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule CORE_USES_NO_IO = classes()
             .that()
-            .resideInAPackage(RUNTIME + "core..")
+            .resideInAnyPackage(RUNTIME + "core..", RUNTIME + "input")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "java.lang..", "java.util..", "java.time..", "java.math..", "org.jspecify..", RUNTIME + "core..")
+                    "java.lang..",
+                    "java.util..",
+                    "java.time..",
+                    "java.math..",
+                    "org.jspecify..",
+                    RUNTIME + "core..",
+                    RUNTIME + "input")
             .because("core does no I/O, so the simulator can repeat its decisions exactly from a seed");
 
     @ArchTest
@@ -46,7 +52,7 @@ class ArchitectureTest {
             .resideInAPackage(RUNTIME + "sim..")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "org.jspecify..", RUNTIME + "core..", RUNTIME + "sim..")
+            .resideInAnyPackage("java..", "org.jspecify..", RUNTIME + "core..", RUNTIME + "input..", RUNTIME + "sim..")
             .because("the simulator makes the same decisions as real nodes, but needs no other part of them");
 
     @ArchTest

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Writes events as CSV and JSON. The console and {@code fulcrum events} both use this class. */
 public final class EventExport {
@@ -44,9 +45,9 @@ public final class EventExport {
      * an apostrophe in front.
      */
     public static String csv(List<ClusterEvent> events) {
-        StringBuilder text = new StringBuilder(csvLine(Column::name));
-        events.forEach(
-                event -> text.append(csvLine(column -> cell(column.value().apply(event)))));
+        StringBuilder text = new StringBuilder(csvLine(COLUMNS.stream().map(Column::name)));
+        events.forEach(event -> text.append(
+                csvLine(COLUMNS.stream().map(column -> column.value().apply(event)))));
         return text.toString();
     }
 
@@ -57,8 +58,9 @@ public final class EventExport {
                 : events.stream().map(EventExport::jsonObject).collect(Collectors.joining(",\n", "[\n", "\n]\n"));
     }
 
-    private static String csvLine(Function<Column, String> cell) {
-        return COLUMNS.stream().map(cell).collect(Collectors.joining(",", "", "\r\n"));
+    /** Returns a line of CSV in which no value is a formula. */
+    public static String csvLine(Stream<?> values) {
+        return values.map(EventExport::cell).collect(Collectors.joining(",", "", "\r\n"));
     }
 
     private static String cell(Object value) {

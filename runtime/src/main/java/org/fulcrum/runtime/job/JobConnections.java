@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.net.ProcessConnections;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.platform.TextFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,13 +7,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.linux.proc.Niceness;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.cli.StandardStreams;
 import org.fulcrum.runtime.node.cli.setup.NodeRunner;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
-import org.fulcrum.runtime.node.config.ConfigException;
 import org.fulcrum.runtime.node.config.ConfigWarnings;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
@@ -32,7 +32,13 @@ public final class Main {
 
     /** Runs the command in the arguments, and ends the JVM with the exit status of the command. */
     public static void main(String[] args) {
-        System.exit(StandardStreams.statusAfterOutput(execute(StandardStreams.useUtf8UnlessSet(args))));
+        try {
+            System.exit(StandardStreams.statusAfterOutput(execute(StandardStreams.useUtf8UnlessSet(args))));
+        } catch (OutOfMemoryError exhausted) {
+            System.err.println("fulcrum: not enough memory or threads (" + exhausted.getMessage()
+                    + "); see `ulimit -a`, or set FULCRUM_JVM_OPTIONS=-Xmx8g for a large simulation");
+            System.exit(ExitStatus.CONFIG);
+        }
     }
 
     static int execute(String[] args) {
@@ -66,7 +72,7 @@ public final class Main {
             restart.await();
             node.prepareRestart();
             return ExitStatus.DONE;
-        } catch (ConfigException wrong) {
+        } catch (InvalidFileException wrong) {
             return printError(err, ExitStatus.CONFIG, String.valueOf(wrong.getMessage()));
         } catch (IOException failed) {
             return printError(err, ExitStatus.REFUSED, "cannot start the node: " + failed.getMessage());
@@ -76,12 +82,12 @@ public final class Main {
         }
     }
 
-    private static Credentials credentials(Path file, NodeConfig config) throws ConfigException {
+    private static Credentials credentials(Path file, NodeConfig config) throws InvalidFileException {
         Credentials credentials;
         try {
             credentials = config.credentials();
         } catch (IOException unusable) {
-            throw new ConfigException(file, String.valueOf(unusable.getMessage()));
+            throw new InvalidFileException(file, String.valueOf(unusable.getMessage()));
         }
         Logger log = LoggerFactory.getLogger(Main.class);
         if (!credentials.enabled()) {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.fulcrum.runtime.input.file.TextFile;
 
 /**
  * A person's account in {@code /etc/passwd}. Unlike accounts of a directory service, these often differ between

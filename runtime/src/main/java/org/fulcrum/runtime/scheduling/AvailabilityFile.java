@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.input.file.InvalidFileException;
+import org.fulcrum.runtime.input.file.PropertyLines;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,21 +36,15 @@ public final class AvailabilityFile {
             return NodeAvailability.OPEN;
         }
         try {
-            Properties properties = file.read();
+            PropertyLines lines = file.read();
             return new NodeAvailability(
-                    state(file.value(properties, "state").strip()),
-                    file.value(properties, "reason"),
-                    file.value(properties, "by"),
-                    Instant.parse(file.value(properties, "since")),
-                    0,
-                    List.of());
-        } catch (IOException | IllegalArgumentException | DateTimeException unreadable) {
+                    state(lines), lines.require("reason"), lines.require("by"), time(lines, "since"), 0, List.of());
+        } catch (InvalidFileException unreadable) {
             // The node may have been drained on purpose. So it is safer to accept no processes.
             LOG.error(
                     LogEvent.FILE_ERROR,
-                    "cannot read {}; this node accepts no processes until `fulcrum undrain`",
-                    file,
-                    unreadable);
+                    "this node accepts no processes until `fulcrum undrain`, because of {}",
+                    unreadable.getMessage());
             return new NodeAvailability(
                     NodeAvailability.State.CORDONED,
                     "its saved availability cannot be read: " + unreadable.getMessage(),
@@ -59,22 +55,32 @@ public final class AvailabilityFile {
         }
     }
 
-    private static NodeAvailability.State state(String word) throws IOException {
+    private static NodeAvailability.State state(PropertyLines lines) throws InvalidFileException {
+        String word = lines.require("state").strip();
         return Stream.of(NodeAvailability.State.values())
                 .filter(state -> state.name().equalsIgnoreCase(word))
                 .findFirst()
-                .orElseThrow(() -> new IOException("its state must be open, cordoned, draining or drained"));
+                .orElseThrow(() -> lines.wrong("state", word, "open, cordoned, draining or drained"));
+    }
+
+    private static Instant time(PropertyLines lines, String key) throws InvalidFileException {
+        String text = lines.require(key).strip();
+        try {
+            return Instant.ofEpochMilli(Instant.parse(text).toEpochMilli());
+        } catch (DateTimeException | ArithmeticException noTime) {
+            throw lines.wrong(key, text, "a time such as 2026-03-01T12:00:00Z");
+        }
     }
 
     /** Returns the stored options of {@code drain --jobs}; empty after all other orders. */
     Optional<JobDrainOrder> readJobOrder() {
         try {
-            Properties properties = file.read();
+            PropertyLines lines = file.read();
             Optional<Instant> deadline =
-                    Optional.ofNullable(properties.getProperty("deadline")).map(Instant::parse);
-            return Optional.ofNullable(properties.getProperty("jobs"))
-                    .map(how -> new JobDrainOrder(how.equals("nohup"), deadline));
-        } catch (IOException | DateTimeException unreadable) {
+                    lines.get("deadline").isEmpty() ? Optional.empty() : Optional.of(time(lines, "deadline"));
+            return lines.get("jobs")
+                    .map(how -> new JobDrainOrder(how.value().strip().equalsIgnoreCase("nohup"), deadline));
+        } catch (InvalidFileException unreadable) {
             return Optional.empty();
         }
     }

@@ -15,12 +15,14 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
-import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.balance.PartnerSettings;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.input.InvalidLineException;
+import org.fulcrum.runtime.input.file.InvalidFileException;
+import org.fulcrum.runtime.input.file.PropertyLines;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.platform.TextFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,15 +37,13 @@ public final class PolicyKeeper {
     private static final Comparator<VersionedPolicy> BY_VERSION =
             Comparator.comparingLong(VersionedPolicy::version).thenComparing(VersionedPolicy::node);
 
-    /** Max length of the policy. A message has room for 65,535 bytes of it. */
-    private static final int MAX_TEXT_CHARS = 60_000;
-
     private static final long RETRY_NANOS = 1_000_000_000;
 
     private final String self;
     private final Optional<PropertiesFile> file;
     private VersionedPolicy versionedPolicy;
     private Policy policy;
+    private Policy configured;
     private Optional<String> saveFailure = Optional.empty();
     private volatile Parameters parameters;
     private volatile PartnerSites.Orders siteOrders = PartnerSites.Orders.NONE;
@@ -57,6 +57,7 @@ public final class PolicyKeeper {
      */
     public PolicyKeeper(String self, Optional<Path> stateDirectory, Policy initial) {
         this.self = self;
+        this.configured = initial;
         this.file = stateDirectory.map(directory -> new PropertiesFile(directory, "policy.properties"));
         apply(initial, new VersionedPolicy(0, "", "", 0, initial.text()));
         file.filter(PropertiesFile::exists).ifPresent(this::read);
@@ -64,25 +65,35 @@ public final class PolicyKeeper {
 
     private void read(PropertiesFile source) {
         try {
-            Properties properties = source.read();
-            apply(new VersionedPolicy(
-                    Long.parseLong(source.value(properties, "version")),
-                    source.value(properties, "node"),
-                    source.value(properties, "by"),
-                    Long.parseLong(source.value(properties, "sinceMillis")),
-                    source.value(properties, "policy")));
-        } catch (IOException | IllegalArgumentException | InvalidLineException damaged) {
-            String cause = source + " cannot be read: "
-                    + switch (damaged) {
-                        case IOException failed -> TextFile.cause(failed);
-                        case NumberFormatException _ -> "version and sinceMillis must be numbers";
-                        default -> damaged.getMessage();
-                    };
+            applyStored(source.read());
+        } catch (InvalidFileException damaged) {
+            String cause = "of " + damaged.getMessage();
             LOG.error(LogEvent.FILE_ERROR, "automation is manual until this node gets a new policy, because {}", cause);
             // Version 0 lets the policy of any other member replace this one.
             Policy manual = manualPolicy();
             apply(manual, new VersionedPolicy(0, "", cause, 0, manual.text()));
         }
+    }
+
+    private void applyStored(PropertyLines lines) throws InvalidFileException {
+        try {
+            apply(new VersionedPolicy(
+                    number(lines, "version"),
+                    lines.require("node"),
+                    lines.require("by"),
+                    number(lines, "sinceMillis"),
+                    Policy.parse(lines.require("policy")).text()));
+        } catch (InvalidLineException wrong) {
+            throw lines.error("policy", wrong.problem());
+        }
+    }
+
+    private static long number(PropertyLines lines, String key) throws InvalidFileException {
+        String text = lines.require(key).strip();
+        if (!text.matches("[0-9]{1,18}")) {
+            throw lines.wrong(key, text, "a whole number");
+        }
+        return Long.parseLong(text);
     }
 
     private Policy manualPolicy() {
@@ -125,6 +136,7 @@ public final class PolicyKeeper {
 
     /** Replaces the configured policy. It applies only until somebody changes the policy of the cluster. */
     public synchronized void setInitial(Policy initial) {
+        configured = initial;
         if (versionedPolicy.version() == 0 && versionedPolicy.by().isEmpty()) {
             apply(initial, new VersionedPolicy(0, "", "", 0, initial.text()));
         }
@@ -173,7 +185,7 @@ public final class PolicyKeeper {
     /**
      * Changes the policy for the whole cluster.
      *
-     * @param changes new values by parameter name
+     * @param changes new values by parameter name; {@link Policy#RESET} names parameters to reset
      * @param by user and node that order the change
      * @throws OperatorException {@code bad-policy} if a name or value is invalid
      */
@@ -181,11 +193,13 @@ public final class PolicyKeeper {
         try {
             Policy next = policy;
             for (Map.Entry<String, String> change : changes.entrySet()) {
-                next = next.with(change.getKey(), change.getValue());
+                next = change.getKey().equals(Policy.RESET)
+                        ? next.reset(change.getValue(), configured)
+                        : next.with(change.getKey(), change.getValue());
             }
-            if (next.text().length() > MAX_TEXT_CHARS) {
+            if (next.text().length() > Policy.MAX_CHARS) {
                 throw new OperatorException(
-                        "bad-policy", "the policy would have more than " + MAX_TEXT_CHARS + " characters");
+                        "bad-policy", "the policy would have more than " + Policy.MAX_CHARS + " characters");
             }
             if (next.forbidden().contains(self)) {
                 throw new OperatorException("bad-policy", "node " + self + " cannot forbid itself; use another node");
@@ -193,7 +207,7 @@ public final class PolicyKeeper {
             apply(new VersionedPolicy(
                     versionedPolicy.version() + 1, self, by, System.currentTimeMillis(), next.text()));
         } catch (InvalidLineException wrong) {
-            throw new OperatorException("bad-policy", String.valueOf(wrong.getMessage()));
+            throw new OperatorException("bad-policy", wrong.problem());
         }
         save();
         LOG.info(LogEvent.POLICY_CHANGED, "policy changed by {}: {}", by, oneLine());

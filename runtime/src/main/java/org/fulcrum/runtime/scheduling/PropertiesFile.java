@@ -1,14 +1,13 @@
 package org.fulcrum.runtime.scheduling;
 
 import java.io.IOException;
-import java.io.Reader;
-import java.io.StringReader;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Properties;
-import org.fulcrum.runtime.platform.TextFile;
+import org.fulcrum.runtime.input.file.InvalidFileException;
+import org.fulcrum.runtime.input.file.PropertyLines;
 
 /**
  * A small properties file in the state directory. Each write replaces the whole file atomically, so a reader gets
@@ -25,32 +24,8 @@ final class PropertiesFile {
         return Files.exists(file);
     }
 
-    /**
-     * Reads the file.
-     *
-     * @throws IOException if the file cannot be read or is not a valid properties file
-     */
-    Properties read() throws IOException {
-        Properties properties = new Properties();
-        try (Reader reader = new StringReader(TextFile.read(file))) {
-            properties.load(reader);
-        } catch (IllegalArgumentException malformed) {
-            throw new IOException(file + " is damaged: " + malformed.getMessage(), malformed);
-        }
-        return properties;
-    }
-
-    /**
-     * Returns one value of the file.
-     *
-     * @throws IOException if the value is missing
-     */
-    String value(Properties properties, String key) throws IOException {
-        String value = properties.getProperty(key);
-        if (value == null) {
-            throw new IOException(file + " has no value for " + key);
-        }
-        return value;
+    PropertyLines read() throws InvalidFileException {
+        return PropertyLines.read(file);
     }
 
     void write(Properties properties, String title) throws IOException {

@@ -9,13 +9,14 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.fulcrum.runtime.platform.TextFile;
+import org.fulcrum.runtime.input.file.TextFile;
 
 /** Reads and writes keys and certificates in the PEM format of OpenSSL. */
 final class Pem {
@@ -29,7 +30,7 @@ final class Pem {
                 try {
                     certificates.add(new JcaX509CertificateConverter().getCertificate(certificate));
                 } catch (CertificateException damaged) {
-                    throw new IOException(file + " has a damaged certificate: " + damaged.getMessage(), damaged);
+                    throw new IOException(file + " has a damaged certificate; copy the file again", damaged);
                 }
             }
         }
@@ -44,7 +45,12 @@ final class Pem {
         for (Object block : blocks(file, KeyFiles.readSecret(file))) {
             Object key = block instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : block;
             if (key instanceof PrivateKeyInfo info) {
-                return new JcaPEMKeyConverter().getPrivateKey(info);
+                try {
+                    return new JcaPEMKeyConverter().getPrivateKey(info);
+                } catch (IOException unusable) {
+                    throw new IOException(
+                            file + " has a damaged key, or one of an unknown kind; use an EC or RSA key", unusable);
+                }
             }
         }
         throw new IOException(file + " contains no private key in PEM format without a passphrase");
@@ -52,15 +58,28 @@ final class Pem {
 
     private static List<Object> blocks(Path file, byte[] bytes) throws IOException {
         List<Object> blocks = new ArrayList<>();
-        String text = TextFile.decode(bytes).replace("\uFEFF", "").replace("----------BEGIN", "-----\n-----BEGIN");
-        try (PEMParser parser = new PEMParser(new StringReader(text))) {
+        String text = TextFile.decode(bytes).replace("\uFEFF", "");
+        try (PEMParser parser = new PEMParser(new StringReader(text.replace("----------BEGIN", "-----\n-----BEGIN")))) {
             for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
                 blocks.add(block);
             }
-        } catch (IOException | IllegalArgumentException | IllegalStateException damaged) {
-            throw new IOException(file + " is not a valid PEM file: " + damaged.getMessage(), damaged);
+        } catch (IOException | RuntimeException damaged) { // the library has many kinds of exceptions for bad input
+            throw new IOException(
+                    file + ":" + lineOfBlock(text, blocks.size())
+                            + ": this PEM block is damaged or cut off; copy the file again",
+                    damaged);
         }
         return blocks;
+    }
+
+    private static long lineOfBlock(String text, int index) {
+        return Pattern.compile("-----BEGIN")
+                .matcher(text)
+                .results()
+                .skip(index)
+                .findFirst()
+                .map(start -> text.substring(0, start.end()).lines().count())
+                .orElse(1L);
     }
 
     static String text(PrivateKey key) {

@@ -7,11 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
-import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Parameters;
+import org.fulcrum.runtime.input.InvalidLineException;
 
 /** Runs scenarios under policies. The command {@code fulcrum simulate} and the tests use this class. */
 public final class Experiment {
@@ -44,8 +43,10 @@ public final class Experiment {
      * @param withMigration time with the policy {@code ours}
      * @param optimal time in the theoretical optimum, in which moves take no time
      * @param moves number of moves by the policy {@code ours}
+     * @param unfinished number of jobs that have not ended, in the worse of both runs
      */
-    public record Row(String value, double withoutMigration, double withMigration, double optimal, int moves) {}
+    public record Row(
+            String value, double withoutMigration, double withMigration, double optimal, int moves, int unfinished) {}
 
     /**
      * The table for a scenario with a variable.
@@ -90,7 +91,7 @@ public final class Experiment {
     }
 
     /** Compares no migration, the policy {@code ours} and the theoretical optimum, for each value of the variable. */
-    public static Rows rows(ScenarioFile file, long seed) {
+    public static Rows rows(ScenarioFile file, long seed, RunObserver observer) {
         List<Row> rows = new ArrayList<>();
         for (Scenario scenario : file.variants()) {
             List<JobGenerator.Job> jobs = JobGenerator.create(scenario, seed);
@@ -98,34 +99,39 @@ public final class Experiment {
             for (double end : OptimalBound.ends(scenario, jobs)) {
                 optimal = Math.max(optimal, end);
             }
-            Outcome ours = run(scenario, jobs, "ours", seed, () -> 0);
-            Outcome none = run(scenario, jobs, "none", seed, () -> 0);
-            rows.add(new Row(scenario.label(), none.seconds(), ours.seconds(), optimal, ours.moves()));
+            Outcome ours = run(scenario, jobs, "ours", seed, observer);
+            Outcome none = run(scenario, jobs, "none", seed, observer);
+            rows.add(new Row(
+                    scenario.label(),
+                    none.seconds(),
+                    ours.seconds(),
+                    optimal,
+                    ours.moves(),
+                    Math.max(ours.unfinished(), none.unfinished())));
         }
         return new Rows(file.variable(), rows);
     }
 
     /** Runs a scenario under a policy. If the scenario has a variable, uses only the first value of the variable. */
-    public static Outcome run(ScenarioFile file, String policy, long seed, LongSupplier stopwatch) {
+    public static Outcome run(ScenarioFile file, String policy, long seed, RunObserver observer) {
         Scenario scenario = file.variants().getFirst();
-        return run(scenario, JobGenerator.create(scenario, seed), policy, seed, stopwatch);
+        return run(scenario, JobGenerator.create(scenario, seed), policy, seed, observer);
     }
 
     /**
      * Runs a recorded scenario under a policy.
      *
      * @param parameters parameters of the policy {@code ours}
-     * @param stopwatch clock in nanoseconds, for measuring the time of decisions; {@code () -> 0} to measure nothing
      */
     public static Outcome runReplay(
-            Replay replay, String policy, Parameters parameters, long seed, LongSupplier stopwatch) {
+            Replay replay, String policy, Parameters parameters, long seed, RunObserver observer) {
         Scenario scenario = replay.scenario();
-        return run(scenario.with(scenario.settings().with(parameters)), replay.jobs(), policy, seed, stopwatch);
+        return run(scenario.with(scenario.settings().with(parameters)), replay.jobs(), policy, seed, observer);
     }
 
     /** Runs a random scenario under a policy. */
-    public static Outcome runRandom(String policy, long seed) {
-        return run(ScenarioFile.of(RandomScenario.of(seed)), policy, seed, () -> 0);
+    public static Outcome runRandom(String policy, long seed, Parameters parameters, RunObserver observer) {
+        return run(ScenarioFile.of(RandomScenario.of(seed)).with(parameters), policy, seed, observer);
     }
 
     /**
@@ -162,10 +168,11 @@ public final class Experiment {
     }
 
     /** Runs a policy on the random scenarios of seeds {@code seed} to {@code seed + runs - 1}. */
-    public static PolicySummary summarize(String policy, long seed, int runs) {
+    public static PolicySummary summarize(
+            String policy, long seed, int runs, Parameters parameters, RunObserver observer) {
         List<RunFigures> all = LongStream.range(seed, seed + runs)
                 .parallel()
-                .mapToObj(each -> RunFigures.of(runRandom(policy, each)))
+                .mapToObj(each -> RunFigures.of(runRandom(policy, each, parameters, observer)))
                 .toList();
         return new PolicySummary(
                 policy,
@@ -192,7 +199,7 @@ public final class Experiment {
     }
 
     private static Outcome run(
-            Scenario scenario, List<JobGenerator.Job> jobs, String policy, long seed, LongSupplier stopwatch) {
-        return new Simulation(scenario, jobs, policy, seed, stopwatch).run(policy);
+            Scenario scenario, List<JobGenerator.Job> jobs, String policy, long seed, RunObserver observer) {
+        return new Simulation(scenario, jobs, policy, seed, observer).run(policy);
     }
 }

@@ -5,7 +5,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +22,8 @@ import org.fulcrum.runtime.core.balance.ProcessClass;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.SiteRules;
 import org.fulcrum.runtime.core.balance.Situation;
+import org.fulcrum.runtime.input.NearestWord;
+import org.fulcrum.runtime.input.YesNo;
 
 /**
  * Writes and parses the lines of a recording. A line consists of a word and its fields, with a tab before each field.
@@ -160,12 +161,12 @@ final class RecordLines {
 
         Fields(String line) {
             fields = line.split("\t", -1);
-            word = fields[0];
+            word = fields[0].toLowerCase(Locale.ROOT);
         }
 
         String text(String name) throws InvalidLine {
             if (next >= fields.length) {
-                throw new InvalidLine("'" + word + "': " + name + " is missing at the end of the line");
+                throw new InvalidLine(word + ": " + name + " is missing at the end of the line");
             }
             return unescaped(fields[next++]);
         }
@@ -186,9 +187,9 @@ final class RecordLines {
                     return number;
                 }
             } catch (NumberFormatException none) {
-                throw new InvalidLine("'" + word + "': " + name + " must be a number, not '" + text + "'");
+                throw new InvalidLine(word + ": " + name + " must be a number, not '" + text + "'");
             }
-            throw new InvalidLine("'" + word + "': " + name + " cannot be " + text);
+            throw new InvalidLine(word + ": " + name + " cannot be " + text);
         }
 
         long wholeNumber(String name) throws InvalidLine {
@@ -199,35 +200,35 @@ final class RecordLines {
                     return number;
                 }
             } catch (NumberFormatException none) {
-                throw new InvalidLine("'" + word + "': " + name + " must be a whole number, not '" + text + "'");
+                throw new InvalidLine(word + ": " + name + " must be a whole number, not '" + text + "'");
             }
-            throw new InvalidLine("'" + word + "': " + name + " cannot be " + text);
+            throw new InvalidLine(word + ": " + name + " cannot be " + text);
         }
 
         boolean flag(String name) throws InvalidLine {
             String text = text(name);
-            if (!text.equals("true") && !text.equals("false")) {
-                throw new InvalidLine("'" + word + "': " + name + " must be true or false, not '" + text + "'");
-            }
-            return text.equals("true");
+            return YesNo.parse(text)
+                    .orElseThrow(
+                            () -> new InvalidLine(word + ": " + name + " must be true or false, not '" + text + "'"));
         }
 
         <E extends Enum<E>> E constant(String name, Class<E> type) throws InvalidLine {
             String text = text(name);
-            Map<String, E> words = new HashMap<>();
+            Map<String, E> words = new TreeMap<>();
             for (E constant : type.getEnumConstants()) {
                 words.put(word(constant), constant);
             }
-            E constant = words.get(text);
+            E constant = words.get(text.toLowerCase(Locale.ROOT));
             if (constant == null) {
-                throw new InvalidLine("'" + word + "': " + name + " cannot be '" + text + "'");
+                throw new InvalidLine(word + ": " + name + " cannot be '" + text + "'; "
+                        + NearestWord.advice(words.keySet(), text, "words"));
             }
             return constant;
         }
 
         void end() throws InvalidLine {
             if (next < fields.length) {
-                throw new InvalidLine("'" + word + "' has the unexpected field '" + fields[next] + "'");
+                throw new InvalidLine(word + ": unexpected field '" + fields[next] + "'");
             }
         }
 

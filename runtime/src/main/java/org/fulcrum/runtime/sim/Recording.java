@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.sim;
 
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -9,13 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 import org.fulcrum.runtime.core.balance.Cause;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.SiteRules;
+import org.fulcrum.runtime.input.NearestWord;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +92,7 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
     public record FileError(String file, int line, String why) {
         /** Returns the error as a text with file and line. */
         public String describe() {
-            return line == 0 ? file + ": " + why : file + ", line " + line + ": " + why;
+            return line == 0 ? file + ": " + why : file + ":" + line + ": " + why;
         }
     }
 
@@ -121,6 +129,11 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
 
     /** Parses the files line by line. */
     private static final class Reader {
+        private static final int MAX_ERROR_CHARS = 300;
+        private static final Pattern NOT_ASCII = Pattern.compile("[\\x80-\\xff]++");
+        private static final List<String> WORDS =
+                List.of("takes", "beat", "self", "known", "process", "decision", "end");
+
         final List<Beat> beats = new ArrayList<>();
         final Map<String, List<String>> partners = new TreeMap<>();
         final List<FileError> errors = new ArrayList<>();
@@ -137,11 +150,12 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
             file = path.toString();
             line = 0;
             beatLine = 0;
-            if (contentBytes(path) > MAX_READ_BYTES) {
+            byte[] bytes = content(path);
+            if (bytes.length > MAX_READ_BYTES) {
                 addError("skipping the file: a recording has at most " + MAX_READ_BYTES + " bytes");
                 return;
             }
-            String text = textOf(path).replaceFirst("^\uFEFF", "").replaceAll("\r\n?", "\n");
+            String text = textOf(bytes).replaceAll("\r\n?", "\n");
             if (!text.startsWith(RecordLines.HEADER)) {
                 line = text.isEmpty() ? 0 : 1;
                 addError("not a recording: the first line must be '" + RecordLines.HEADER.strip() + "'");
@@ -157,33 +171,34 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
             finishIncompleteBeat();
         }
 
-        /** Opens a file, and unpacks it if gzip has packed it. */
-        private static InputStream open(Path path) throws IOException {
-            try (InputStream start = Files.newInputStream(path)) {
-                boolean isPacked = (start.read() | start.read() << Byte.SIZE) == GZIPInputStream.GZIP_MAGIC;
-                return isPacked ? new GZIPInputStream(Files.newInputStream(path)) : Files.newInputStream(path);
-            }
-        }
-
-        /** Counts the bytes without storing them, and stops above the limit of a recording. */
-        private static long contentBytes(Path path) throws IOException {
-            try (InputStream in = open(path)) {
-                byte[] buffer = new byte[1 << 16];
-                long count = 0;
-                for (int got = 0; got >= 0 && count <= MAX_READ_BYTES; got = in.read(buffer)) {
-                    count += got;
+        /** Reads a file once, because it may be a pipe. Unpacks gzip, and stops above the limit of a recording. */
+        private byte[] content(Path path) throws IOException {
+            ByteArrayOutputStream content = new ByteArrayOutputStream();
+            try (InputStream raw = new BufferedInputStream(Files.newInputStream(path))) {
+                raw.mark(2);
+                boolean isPacked = (raw.read() | raw.read() << Byte.SIZE) == GZIPInputStream.GZIP_MAGIC;
+                raw.reset();
+                try (InputStream in = isPacked ? new GZIPInputStream(raw) : raw) {
+                    byte[] buffer = new byte[1 << 16];
+                    for (int got = 0; got >= 0 && content.size() <= MAX_READ_BYTES; got = in.read(buffer)) {
+                        content.write(buffer, 0, got);
+                    }
                 }
-                return count;
+            } catch (EOFException | ZipException damaged) {
+                addError("the packed file is damaged or cut off; using the part before that");
             }
+            return content.toByteArray();
         }
 
-        /** A recording can end within a character, so invalid UTF-8 is no sign of another encoding. */
-        private static String textOf(Path path) throws IOException {
-            try (InputStream in = open(path)) {
-                byte[] bytes = in.readAllBytes();
-                boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
-                return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-            }
+        /** Decodes each run of bytes above 127 alone, so that one damaged character changes no other. */
+        private static String textOf(byte[] bytes) {
+            boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
+            return isUtf16
+                    ? TextFile.decode(bytes)
+                    : NOT_ASCII
+                            .matcher(new String(bytes, StandardCharsets.ISO_8859_1))
+                            .replaceAll(found -> Matcher.quoteReplacement(
+                                    TextFile.decode(found.group().getBytes(StandardCharsets.ISO_8859_1))));
         }
 
         private void parseLine(String text) {
@@ -193,7 +208,9 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
                     case "takes" -> partners.put(fields.text("a site"), fields.rest());
                     case "beat" -> beginBeat(fields);
                     case "self", "known", "process", "decision", "end" -> parseBeatLine(fields);
-                    default -> throw new RecordLines.InvalidLine("unknown line '" + shortened(fields.word) + "'");
+                    default ->
+                        throw new RecordLines.InvalidLine(shortened(fields.word) + ": unknown line; "
+                                + NearestWord.advice(WORDS, fields.word, "lines"));
                 }
             } catch (RecordLines.InvalidLine wrong) {
                 addError(String.valueOf(wrong.getMessage()));
@@ -210,7 +227,7 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
 
         private void parseBeatLine(RecordLines.Fields fields) throws RecordLines.InvalidLine {
             if (beatLine == 0) {
-                throw new RecordLines.InvalidLine("'" + fields.word + "' must follow a 'beat' line");
+                throw new RecordLines.InvalidLine(fields.word + ": this line must follow a 'beat' line");
             }
             switch (fields.word) {
                 case "self" -> self = fields.node();
@@ -248,7 +265,8 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
 
         private void addError(String why) {
             if (errors.size() < MAX_ERRORS) {
-                errors.add(new FileError(file, line, why));
+                errors.add(new FileError(
+                        file, line, why.length() > MAX_ERROR_CHARS ? why.substring(0, MAX_ERROR_CHARS) + "…" : why));
             }
         }
 

@@ -3,8 +3,8 @@ package org.fulcrum.runtime.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.fulcrum.runtime.core.balance.InvalidLineException;
 import org.fulcrum.runtime.core.balance.Parameters;
+import org.fulcrum.runtime.input.InvalidLineException;
 
 /**
  * A scenario as text. Each line contains one statement, and {@code #} begins a comment. Nodes and sites must be defined
@@ -39,10 +39,10 @@ import org.fulcrum.runtime.core.balance.Parameters;
  * balance NAME VALUE                                   a parameter of the policy {@code ours}
  * </pre>
  *
- * NODES: {@code n1}, {@code n2..n6}, {@code n1,n3}, {@code site:NAME}, {@code all}. S: a time, such as {@code 90s}.
- * DRAW: a number, {@code uniform A B}, {@code exponential MEAN}, {@code pareto SHAPE MINIMUM}. Numbers can have units
- * (ms s m min h, %); a SIZE needs one (B kB MB GB, KiB MiB GiB, K M G). They can be multiplied and divided, also by the
- * variable: {@code 1800s/p}.
+ * NODES: {@code n1}, {@code n2..n6}, {@code n[2-6]}, {@code n1,n3}, {@code site:NAME}, {@code all}. S: a time, such as
+ * {@code 90s}. DRAW: a number, {@code uniform A B}, {@code exponential MEAN}, {@code pareto SHAPE MINIMUM}. Numbers can
+ * have units (ms s m h d, %); a SIZE needs one (B kB MB GB, KiB MiB GiB, K M G). They can be multiplied and divided,
+ * also by the variable: {@code 1800s/p}.
  */
 public final class ScenarioFile {
     private static final int MAX_VALUES = 100;
@@ -65,6 +65,11 @@ public final class ScenarioFile {
         return variants;
     }
 
+    /** Returns the number of values of the variable; 1 without a variable. */
+    public int variantCount() {
+        return variants.size();
+    }
+
     /** Returns an object for a scenario that was not read from a text. */
     static ScenarioFile of(Scenario scenario) {
         return new ScenarioFile("", List.of(scenario));
@@ -83,11 +88,11 @@ public final class ScenarioFile {
     public static ScenarioFile parse(String text) throws InvalidLineException {
         List<String> lines = text.lines().map(ScenarioFile::withoutComment).toList();
         int varies = 0;
-        while (varies < lines.size() && !lines.get(varies).matches("vary\\s.*")) {
+        while (varies < lines.size() && !lines.get(varies).matches("(?is)vary(\\s.*)?")) {
             varies++;
         }
         if (varies == lines.size()) {
-            return new ScenarioFile("", List.of(readScenario(lines, "", Map.of())));
+            return new ScenarioFile("", List.of(readScenario(lines, "", Map.of(), new ScenarioNodes())));
         }
         Statement vary = new Statement(varies + 1, lines.get(varies), Map.of());
         vary.expect("vary");
@@ -98,28 +103,33 @@ public final class ScenarioFile {
         }
         List<String> values = vary.rest();
         if (values.isEmpty() || values.size() > MAX_VALUES) {
-            throw vary.error("vary needs 1 to " + MAX_VALUES + " values");
+            throw vary.error("the variable needs 1 to " + MAX_VALUES + " values");
         }
         List<Scenario> variants = new ArrayList<>();
+        ScenarioNodes nodes = new ScenarioNodes();
         for (String value : values) {
-            double number = new Statement(varies + 1, value, Map.of()).anyQuantity(name);
-            variants.add(readScenario(lines, Statement.format(number), Map.of(name, number)));
+            Statement one = new Statement(varies + 1, "vary " + value, Map.of());
+            one.expect("vary");
+            double number = one.quantity(Statement.Dimension.ANY, name, 0, Double.MAX_VALUE);
+            nodes = nodes.next();
+            variants.add(readScenario(lines, Statement.format(number), Map.of(name, number), nodes));
         }
         return new ScenarioFile(name, variants);
     }
 
-    private static Scenario readScenario(List<String> lines, String label, Map<String, Double> variables)
+    private static Scenario readScenario(
+            List<String> lines, String label, Map<String, Double> variables, ScenarioNodes nodes)
             throws InvalidLineException {
-        ScenarioReader reader = new ScenarioReader();
+        ScenarioReader reader = new ScenarioReader(nodes);
         for (int i = 0; i < lines.size(); i++) {
             if (!lines.get(i).isEmpty()) {
                 reader.read(new Statement(i + 1, lines.get(i), variables));
             }
         }
-        return reader.scenario(label, lines.size());
+        return reader.scenario(label, Math.max(1, lines.size()));
     }
 
     private static String withoutComment(String line) {
-        return line.replaceFirst("#.*", "").strip();
+        return line.split("#", 2)[0].replaceAll("\\h", " ").strip();
     }
 }

@@ -1,18 +1,20 @@
 package org.fulcrum.runtime.sim;
 
+import static org.fulcrum.runtime.sim.Statement.Dimension.NUMBER;
+import static org.fulcrum.runtime.sim.Statement.Dimension.SIZE;
+import static org.fulcrum.runtime.sim.Statement.Dimension.TIME;
+
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
-import org.fulcrum.runtime.core.balance.InvalidLineException;
-import org.fulcrum.runtime.core.balance.Parameters;
-import org.fulcrum.runtime.core.balance.PolicyText;
+import org.fulcrum.runtime.core.balance.ParameterLines;
 import org.fulcrum.runtime.core.balance.ProcessClass;
 import org.fulcrum.runtime.core.balance.SiteRules;
+import org.fulcrum.runtime.input.InvalidLineException;
 
 /** Creates a scenario from its statements. {@link ScenarioFile} describes the statements. */
 final class ScenarioReader {
@@ -26,10 +28,41 @@ final class ScenarioReader {
     /** The statements that a scenario can have only once. */
     private static final Set<String> SETTINGS = Set.of("vary", "link", "noise", "beat", "gossip", "window", "until");
 
+    private static final List<String> STATEMENTS = List.of(
+            "vary",
+            "nodes",
+            "site",
+            "jobs",
+            "arrivals",
+            "at",
+            "link",
+            "noise",
+            "beat",
+            "gossip",
+            "window",
+            "until",
+            "balance");
+    private static final List<String> NODE_PROPERTIES = List.of("cores", "speed", "memory", "site", "sites", "claims");
+    private static final List<String> JOB_PROPERTIES = List.of(
+            "length",
+            "cpu",
+            "memory",
+            "io",
+            "user",
+            "class",
+            "leaves",
+            "forks",
+            "libraries",
+            "script",
+            "home",
+            "at",
+            "from",
+            "every",
+            "until");
+    private static final List<String> CHANGES = List.of("drain", "cordon", "open", "speed", "background", "memory");
+
     private final Map<String, Integer> linesOfSettings = new HashMap<>();
-    private final List<Scenario.Node> nodes = new ArrayList<>();
-    private final Map<String, Integer> numbers = new HashMap<>();
-    private final Set<String> sites = new HashSet<>();
+    private final ScenarioNodes nodes;
     private final Map<String, List<String>> partners = new TreeMap<>();
     private final List<Scenario.JobGroup> demands = new ArrayList<>();
     private final List<Scenario.Change> changes = new ArrayList<>();
@@ -40,13 +73,17 @@ final class ScenarioReader {
     private double beat = Scenario.Settings.DEFAULT.beatSeconds();
     private boolean tables = Scenario.Settings.DEFAULT.realTables();
     private int window = Scenario.Settings.DEFAULT.window();
-    private Parameters parameters = Scenario.Settings.DEFAULT.parameters();
+    private final ParameterLines parameters = new ParameterLines();
+
+    ScenarioReader(ScenarioNodes nodes) {
+        this.nodes = nodes;
+    }
 
     void read(Statement s) throws InvalidLineException {
-        String verb = s.word("a statement");
+        String verb = s.keyword("statement", STATEMENTS);
         Integer earlier = SETTINGS.contains(verb) ? linesOfSettings.put(verb, s.line()) : null;
         if (earlier != null) {
-            throw s.error("line " + earlier + " has '" + verb + "' already; remove one of them");
+            throw s.error("line " + earlier + " has this statement already; remove one of them");
         }
         switch (verb) {
             case "vary" -> s.rest();
@@ -55,23 +92,20 @@ final class ScenarioReader {
             case "jobs" -> demand(s, false);
             case "arrivals" -> demand(s, true);
             case "at" -> change(s);
-            case "link" -> link = s.size("link", 1, 1e15);
-            case "noise" -> noise = s.quantity("noise", 0, 0.9);
-            case "beat" -> beat = s.quantity("beat", 0.01, 3600);
-            case "gossip" -> tables = gossip(s);
-            case "window" -> window = s.count("window", MAX_NODES);
-            case "until" -> until = s.quantity("until", 0.001, MAX_SECONDS);
-            case "balance" -> parameters = PolicyText.set(parameters, String.join(" ", s.rest()), s.line());
-            default ->
-                throw s.error(
-                        "unknown statement '" + verb + "'; known statements: vary, nodes, site, jobs, arrivals, at,"
-                                + " link, noise, beat, gossip, window, until, balance");
+            case "link" -> link = s.quantity(SIZE, "link", 1, 1e15);
+            case "noise" -> noise = s.quantity(NUMBER, "noise", 0, 0.9);
+            case "beat" -> beat = s.quantity(TIME, "beat", 0.01, 3600);
+            case "gossip" -> tables = s.choice(List.of("real", "fast")).equals("real");
+            case "window" -> window = s.count("window", 1, MAX_NODES);
+            case "until" -> until = s.quantity(TIME, "until", 0.001, MAX_SECONDS);
+            case "balance" -> parameters.add(String.join(" ", s.rest()), s.line());
+            default -> throw new IllegalStateException(verb);
         }
         s.end();
     }
 
     Scenario scenario(String label, int lastLine) throws InvalidLineException {
-        if (nodes.stream().noneMatch(n -> n.speed() > 0)) {
+        if (nodes.all().stream().noneMatch(n -> n.speed() > 0)) {
             throw new InvalidLineException(lastLine, "the scenario has no node that can compute");
         }
         if (demands.isEmpty()) {
@@ -80,22 +114,14 @@ final class ScenarioReader {
         SiteRules rules = partners.isEmpty() ? SiteRules.NO_PARTNERS : new SiteRules(partners);
         return new Scenario(
                 label,
-                nodes,
+                nodes.all(),
                 demands,
                 changes,
-                new Scenario.Settings(until, link, noise, beat, Math.max(1, window), tables, rules, parameters));
-    }
-
-    private boolean gossip(Statement s) throws InvalidLineException {
-        String word = s.word("real or fast");
-        if (!word.equals("real") && !word.equals("fast")) {
-            throw s.error("gossip must be real or fast, not '" + word + "'");
-        }
-        return word.equals("real");
+                new Scenario.Settings(until, link, noise, beat, window, tables, rules, parameters.parameters()));
     }
 
     private void nodes(Statement s) throws InvalidLineException {
-        int count = s.count("number of nodes", MAX_NODES - nodes.size());
+        int count = s.count("the count", 0, MAX_NODES - nodes.all().size());
         double cores = 1;
         double speed = 1;
         double memory = 8e9;
@@ -103,25 +129,24 @@ final class ScenarioReader {
         String site = "";
         int spread = 0;
         while (s.hasMore()) {
-            String key = s.property();
+            String key = s.property(NODE_PROPERTIES);
             switch (key) {
-                case "sites" -> spread = Math.max(1, s.count("number of sites", MAX_NODES));
-                case "cores" -> cores = s.quantity("cores", 1, 1024);
-                case "speed" -> speed = s.quantity("speed", 0, 1000);
-                case "memory" -> memory = s.size("memory", 1e6, 1e15);
-                case "claims" -> claims = s.quantity("claims", 0, 1000);
+                case "sites" -> spread = s.count("sites", 1, MAX_NODES);
+                case "cores" -> cores = s.quantity(NUMBER, "cores", 1, 1024);
+                case "speed" -> speed = s.quantity(NUMBER, "speed", 0, 1000);
+                case "memory" -> memory = s.quantity(SIZE, "memory", 1e6, 1e15);
+                case "claims" -> claims = s.quantity(NUMBER, "claims", 0, 1000);
                 case "site" -> site = s.word("the name of a site");
-                default ->
-                    throw s.error("unknown property '" + key
-                            + "' of nodes; known properties: cores, speed, memory, site, sites, claims");
+                default -> throw new IllegalStateException(key);
             }
         }
+        s.endProperties();
+        if (s.has("site") && s.has("sites")) {
+            throw s.error("nodes have either 'site' or 'sites'; remove one of them");
+        }
         for (int i = 0; i < count; i++) {
-            String name = "n" + (nodes.size() + 1);
             String at = spread == 0 ? site : "s" + (i % spread + 1);
-            sites.add(at);
-            numbers.put(name, nodes.size());
-            nodes.add(new Scenario.Node(name, at, cores, speed, (long) memory, claims));
+            nodes.add(s, new Scenario.Node(nodes.nextName(), at, cores, speed, (long) memory, claims));
         }
     }
 
@@ -133,22 +158,18 @@ final class ScenarioReader {
             if (partner.equals(name)) {
                 throw s.error("site " + name + " always takes its own processes; remove it from the list");
             }
-            if (!sites.contains(partner)) {
-                throw s.error("no node belongs to site '" + partner + "'");
-            }
+            nodes.ofSite(s, partner);
         }
-        if (!sites.contains(name)) {
-            throw s.error("no node belongs to site '" + name + "'");
-        }
+        nodes.ofSite(s, name);
         if (partners.put(name, partnerNames) != null) {
             throw s.error("site " + name + " already has a line; list all its partners in that line");
         }
     }
 
     private void demand(Statement s, boolean arrivals) throws InvalidLineException {
-        int count = s.count("number of jobs", MAX_JOBS);
+        int count = s.count("the count", 0, MAX_JOBS);
         s.expect("on");
-        List<Integer> homeNodes = nodeList(s);
+        List<Integer> homeNodes = nodes.list(s);
         if (!arrivals) {
             jobCount += (long) count * homeNodes.size();
         }
@@ -170,31 +191,31 @@ final class ScenarioReader {
         boolean script = false;
         boolean bestHome = false;
         while (s.hasMore()) {
-            String key = s.property();
+            String key = s.property(JOB_PROPERTIES);
             switch (key) {
-                case "length" -> length = s.distribution("length", 1e-3);
-                case "cpu" -> cpu = s.distribution("cpu", 1e-3);
-                case "memory" -> memory = s.sizes("memory");
-                case "io" -> io = s.distribution("io", 0);
+                case "length" -> length = s.distribution(TIME, "length", 1e-3);
+                case "cpu" -> cpu = s.distribution(NUMBER, "cpu", 1e-3);
+                case "memory" -> memory = s.distribution(SIZE, "memory", 0);
+                case "io" -> io = s.distribution(NUMBER, "io", 0);
                 case "user" -> user = s.word("a user's name");
-                case "class" -> kind = kind(s);
+                case "class" ->
+                    kind = ProcessClass.valueOf(
+                            s.choice(List.of("urgent", "normal", "overdue")).toUpperCase(Locale.ROOT));
                 case "leaves" -> leaves = true;
-                case "forks" -> forks = s.quantity("forks", 1e-3, MAX_SECONDS);
-                case "libraries" -> libraries = (long) s.size("libraries", 0, 1e15);
+                case "forks" -> forks = s.quantity(TIME, "forks", 1e-3, MAX_SECONDS);
+                case "libraries" -> libraries = (long) s.quantity(SIZE, "libraries", 0, 1e15);
                 case "script" -> script = true;
                 case "home" -> {
                     s.expect("best");
                     bestHome = true;
                 }
-                case "at", "from" -> first = s.distribution(key, 0);
-                case "every" -> every = s.distribution("every", 1e-6);
-                case "until" -> last = s.quantity("until", 0, MAX_SECONDS);
-                default ->
-                    throw s.error(
-                            "unknown property '" + key + "' of jobs; known properties: length, cpu, memory, io, user,"
-                                    + " class, leaves, forks, libraries, script, home, at, from, every, until");
+                case "at", "from" -> first = s.distribution(TIME, key, 0);
+                case "every" -> every = s.distribution(TIME, "every", 1e-6);
+                case "until" -> last = s.quantity(TIME, "until", 0, MAX_SECONDS);
+                default -> throw new IllegalStateException(key);
             }
         }
+        s.endProperties();
         if (length == null) {
             throw s.error("the length of the jobs is missing; add 'length'");
         }
@@ -203,6 +224,12 @@ final class ScenarioReader {
                     arrivals
                             ? "the time between two arrivals is missing; add 'every'"
                             : "'every' is not allowed for jobs; use 'arrivals' instead");
+        }
+        if (s.has("at") && s.has("from")) {
+            throw s.error("'at' and 'from' mean the same; remove one of them");
+        }
+        if (s.has("until") && !arrivals) {
+            throw s.error("'until' is not allowed for jobs; use 'arrivals', or 'until' in a line of its own");
         }
         demands.add(new Scenario.JobGroup(
                 count,
@@ -221,76 +248,27 @@ final class ScenarioReader {
                 new JobBehavior(script ? Math.min(forks, COMMAND_SECONDS) : forks, libraries, script, bestHome)));
     }
 
-    private static ProcessClass kind(Statement s) throws InvalidLineException {
-        String word = s.word("urgent, normal or overdue");
-        for (ProcessClass kind : ProcessClass.values()) {
-            if (kind.word().equals(word)) {
-                return kind;
-            }
-        }
-        throw s.error("class must be urgent, normal or overdue, not '" + word + "'");
-    }
-
     private void change(Statement s) throws InvalidLineException {
-        double at = s.quantity("at", 0, MAX_SECONDS);
-        String word = s.word("the kind of change");
-        List<Integer> changedNodes = nodeList(s);
+        double at = s.quantity(TIME, "at", 0, MAX_SECONDS);
+        String word = s.keyword("change", CHANGES);
+        List<Integer> changedNodes = nodes.list(s);
         double value = 0;
         double toggleSeconds = 0;
-        Scenario.ChangeKind kind = switch (word) {
-            case "drain" -> Scenario.ChangeKind.DRAIN;
-            case "cordon" -> Scenario.ChangeKind.CORDON;
-            case "open" -> Scenario.ChangeKind.OPEN;
-            case "speed" -> Scenario.ChangeKind.SPEED;
-            case "background" -> Scenario.ChangeKind.BACKGROUND;
-            case "memory" -> Scenario.ChangeKind.MEMORY;
-            default ->
-                throw s.error(
-                        "unknown change '" + word + "'; known changes: drain, cordon, open, speed, background, memory");
-        };
+        Scenario.ChangeKind kind = Scenario.ChangeKind.valueOf(word.toUpperCase(Locale.ROOT));
         if (kind == Scenario.ChangeKind.SPEED || kind == Scenario.ChangeKind.BACKGROUND) {
-            value = s.quantity(word, 0, 1e6);
+            value = s.quantity(NUMBER, word, 0, 1e6);
         } else if (kind == Scenario.ChangeKind.MEMORY) {
-            value = s.size(word, 0, 1e15);
+            value = s.quantity(SIZE, word, 0, 1e15);
         }
-        if (s.hasMore()) {
+        if (s.hasMore()
+                && (kind == Scenario.ChangeKind.SPEED
+                        || kind == Scenario.ChangeKind.BACKGROUND
+                        || kind == Scenario.ChangeKind.MEMORY)) {
             s.expect("again");
-            toggleSeconds = s.quantity("again", 0.01, MAX_SECONDS);
+            toggleSeconds = s.quantity(TIME, "again", 0.01, MAX_SECONDS);
         }
         for (int node : changedNodes) {
             changes.add(new Scenario.Change(at, kind, node, value, toggleSeconds));
         }
-    }
-
-    private List<Integer> nodeList(Statement s) throws InvalidLineException {
-        List<Integer> list = new ArrayList<>();
-        for (String part : s.word("nodes").split(",", -1)) {
-            String site = part.startsWith("site:") ? part.substring(5) : "";
-            if (part.equals("all")) {
-                IntStream.range(0, nodes.size()).forEach(list::add);
-            } else if (part.startsWith("site:")) {
-                IntStream.range(0, nodes.size())
-                        .filter(i -> nodes.get(i).site().equals(site))
-                        .forEach(list::add);
-            } else {
-                String[] ends = part.split("\\.\\.", 2);
-                int from = node(s, ends[0]);
-                int to = ends.length == 1 ? from : node(s, ends[1]);
-                IntStream.rangeClosed(from, to).forEach(list::add);
-            }
-        }
-        if (list.isEmpty()) {
-            throw s.error("no node matches the list");
-        }
-        return list;
-    }
-
-    private int node(Statement s, String name) throws InvalidLineException {
-        Integer number = numbers.get(name);
-        if (number == null) {
-            throw s.error("no node is named '" + name + "'; nodes defined so far: "
-                    + (nodes.isEmpty() ? "none" : "n1..n" + nodes.size()));
-        }
-        return number;
     }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
-import java.util.function.LongSupplier;
 import org.fulcrum.runtime.core.balance.Availability;
 import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.JobAutomation;
@@ -26,6 +25,8 @@ final class Simulation {
     /** Max rounding error of the work at the time of a fork, in seconds. */
     private static final double FORK_ROUNDING_SECONDS = 1e-4;
 
+    private static final int EVENTS_PER_REPORT = 256;
+
     private final Scenario scenario;
     private final List<JobGenerator.Job> jobs;
     private final List<SimNode> nodes = new ArrayList<>();
@@ -37,7 +38,7 @@ final class Simulation {
     private final Policy policy;
     private final SplittableRandom noise;
     private final RunStatistics statistics = new RunStatistics();
-    private final LongSupplier stopwatch;
+    private final RunObserver observer;
     private final double fastestSpeed;
     private final boolean distinguishesGuests;
     private double now;
@@ -53,15 +54,11 @@ final class Simulation {
         }
     }
 
-    /**
-     * Prepares a run.
-     *
-     * @param stopwatch clock in nanoseconds, for measuring the time of decisions; {@code () -> 0} to measure nothing
-     */
-    Simulation(Scenario scenario, List<JobGenerator.Job> jobs, String policyName, long seed, LongSupplier stopwatch) {
+    /** Prepares a run. */
+    Simulation(Scenario scenario, List<JobGenerator.Job> jobs, String policyName, long seed, RunObserver observer) {
         this.scenario = scenario;
         this.jobs = jobs;
-        this.stopwatch = stopwatch;
+        this.observer = observer;
         SplittableRandom random = new SplittableRandom(seed);
         noise = random.split();
         int count = scenario.nodes().size();
@@ -106,6 +103,7 @@ final class Simulation {
 
     /** Runs the simulation until every job has ended, or until the end time of the scenario. */
     Outcome run(String policyName) {
+        long handled = 0;
         while (!events.isEmpty() && ended < jobs.size()) {
             Event event = events.remove();
             if (event.at > settings().untilSeconds()) {
@@ -113,7 +111,11 @@ final class Simulation {
             }
             now = event.at;
             event.action.run();
+            if (handled++ % EVENTS_PER_REPORT == 0) {
+                observer.onProgress(policyName, now, ended, jobs.size());
+            }
         }
+        observer.onEnd();
         return Outcome.of(policyName, jobs, processes, lastEnd, statistics, scenario);
     }
 
@@ -134,7 +136,7 @@ final class Simulation {
     }
 
     long stopwatch() {
-        return stopwatch.getAsLong();
+        return observer.nanos();
     }
 
     double fastestSpeed() {

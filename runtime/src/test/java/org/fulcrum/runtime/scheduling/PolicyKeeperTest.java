@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
 import org.fulcrum.runtime.core.balance.Automation;
 import org.fulcrum.runtime.core.balance.Policy;
@@ -89,7 +91,7 @@ class PolicyKeeperTest {
         assertEquals(
                 List.of(0L, "manual"),
                 List.of(keeper.snapshot().version(), keeper.snapshot().automation()));
-        assertTrue(keeper.snapshot().toString().contains("policy.properties cannot be read"));
+        assertTrue(keeper.snapshot().toString().contains("policy.properties:"));
     }
 
     @Test
@@ -106,5 +108,14 @@ class PolicyKeeperTest {
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> keeper("n1").forbidden().contains("eve"));
         keeper.requireStored();
+    }
+
+    @Test
+    void resetReturnsToTheConfigurationAsANewVersion() throws Exception {
+        PolicyKeeper keeper = new PolicyKeeper("n1", Optional.empty(), Policy.parse("automation partial"));
+        keeper.change(Map.of("automation", "full", "forbidden", "n7"), "root");
+        PolicySnapshot reset = keeper.change(Map.of(Policy.RESET, "all"), "root");
+        assertEquals(
+                List.of("partial", 2L, Set.of("n7")), List.of(reset.automation(), reset.version(), keeper.forbidden()));
     }
 }

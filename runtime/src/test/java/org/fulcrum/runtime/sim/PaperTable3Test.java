@@ -17,8 +17,8 @@ class PaperTable3Test {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void withMigrationEveryRowIsWithinOnePercentOfTheOptimum(long seed) {
-        List<Experiment.Row> rows =
-                Experiment.rows(Experiment.builtInScenario("table3"), seed).rows();
+        List<Experiment.Row> rows = Experiment.rows(Experiment.builtInScenario("table3"), seed, RunObserver.NONE)
+                .rows();
         for (int i = 0; i < OPTIMAL_SECONDS.size(); i++) {
             Experiment.Row row = rows.get(i);
             assertEquals((long) OPTIMAL_SECONDS.get(i), Math.round(row.optimal()), "the paper's optimal column");

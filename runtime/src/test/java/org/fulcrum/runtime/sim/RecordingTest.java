@@ -213,16 +213,16 @@ class RecordingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            known 3 4e8 y                       | 'known': its site is missing at the end of the line
-            known x 4e8 y a 4 1 0 0 8 1 0 0 open | 'known': age must be a whole number, not 'x'
-            known 1 4e8 y a NaN 1 0 0 8 1 0 0 open | 'known': cores cannot be NaN
-            known 1 4e8 y a 4 -1 0 0 8 1 0 0 open | 'known': speed cannot be -1
-            known 1 4e8 y a 4 1 0 0 8 1 0 0 gone | 'known': standing cannot be 'gone'
-            known 1 4e8 y a 4 1 0 0 8 1 0 0 open 9 | 'known' has the unexpected field '9'
-            process x:1 x a u lazy 1 1 0 1 1 f true | 'process': class cannot be 'lazy'
-            process x:1 x a u normal 1 1 0 1 1 f yes | 'process': leavesSite must be true or false, not 'yes'
-            decision x:1 y luck true            | 'decision': cause cannot be 'luck'
-            soup                                | unknown line 'soup'
+            known 3 4e8 y                       | known: its site is missing at the end of the line
+            known x 4e8 y a 4 1 0 0 8 1 0 0 open | known: age must be a whole number, not 'x'
+            known 1 4e8 y a NaN 1 0 0 8 1 0 0 open | known: cores cannot be NaN
+            known 1 4e8 y a 4 -1 0 0 8 1 0 0 open | known: speed cannot be -1
+            known 1 4e8 y a 4 1 0 0 8 1 0 0 gone | known: standing cannot be 'gone'; known words are cordoned, draining, open
+            known 1 4e8 y a 4 1 0 0 8 1 0 0 open 9 | known: unexpected field '9'
+            process x:1 x a u lazy 1 1 0 1 1 f true | process: class cannot be 'lazy'; known words are normal, overdue, urgent
+            process x:1 x a u normal 1 1 0 1 1 f maybe | process: leavesSite must be true or false, not 'maybe'
+            decision x:1 y luck true            | decision: cause cannot be 'luck'; known words are drain, home, load, memory, overdue, priority, speed
+            soup                                | soup: unknown line; known lines are takes, beat, self, known, process, decision, end
             beat 5 0                            | the beat in line 2 has no 'end' line; using the lines that were read
             """)
     void damagedLineIsReportedWithReasonAndRestIsUsed(String line, String why) {
@@ -234,7 +234,7 @@ class RecordingTest {
         assertEquals(1, read.errors().size(), read.errors()::toString);
         assertEquals(4, read.errors().getFirst().line());
         assertEquals(why, read.errors().getFirst().why());
-        assertTrue(read.errors().getFirst().describe().contains(", line 4: "));
+        assertTrue(read.errors().getFirst().describe().contains(":4: "));
         assertFalse(read.beats().isEmpty());
     }
 

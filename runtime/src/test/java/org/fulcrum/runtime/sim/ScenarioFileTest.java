@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
-import org.fulcrum.runtime.core.balance.InvalidLineException;
+import org.fulcrum.runtime.input.InvalidLineException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,24 +50,24 @@ class ScenarioFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            node 3                          | line 2: unknown statement 'node'
-            jobs 1 on n9 length 1           | line 2: no node is named 'n9'; nodes defined so far: n1..n1
-            jobs 1 on n1                    | line 2: the length of the jobs is missing
-            jobs one on n1 length 1         | line 2: number of jobs must be a number, not 'one'
-            jobs 1.5 on n1 length 1         | line 2: number of jobs must be a whole number, not 1.5
-            jobs 1 on n1 length -4          | line 2: length is -4; it must lie between
-            jobs 1 on n1 length 4 parsecs 3 | line 2: unknown property 'parsecs' of jobs
+            node 3                          | line 2: node: unknown statement; did you mean nodes?
+            jobs 1 on n9 length 1           | line 2: jobs: no node is named 'n9'; nodes defined so far: n1..n1
+            jobs 1 on n1                    | line 2: jobs: the length of the jobs is missing
+            jobs one on n1 length 1         | line 2: jobs: the count must be a number, not 'one'
+            jobs 1.5 on n1 length 1         | line 2: jobs: the count must be a whole number, not 1.5
+            jobs 1 on n1 length -4          | line 2: length: the value is -4; it must lie between
+            jobs 1 on n1 length 4 parsecs 3 | line 2: parsecs: unknown property; known words are length, cpu
             jobs 1 on n1 length 4parsecs    | line 2: length: '4parsecs' has the unknown unit 'parsecs'
-            jobs 1 at n1 length 1           | line 2: expected 'on', not 'at'
-            jobs 1 on n1 length             | line 2: length is missing at the end of the line
-            arrivals 1 on n1 length 1       | line 2: the time between two arrivals is missing
-            nodes 1 speed fast              | line 2: speed must be a number, not 'fast'
-            site b takes a                  | line 2: no node belongs to site 'a'
-            at 3 explode n1                 | line 2: unknown change 'explode'
-            balance hysteresis 0            | line 2: hysteresis is 0.0; it must lie between
-            until 5 6                       | line 2: unexpected '6' at the end of the line
-            gossip slow                     | line 2: gossip must be real or fast, not 'slow'
-            at 3 memory n1 -4MB             | line 2: memory is -4MB; it must lie between
+            jobs 1 at n1 length 1           | line 2: jobs: expected 'on', not 'at'
+            jobs 1 on n1 length             | line 2: length: the value is missing at the end of the line
+            arrivals 1 on n1 length 1       | line 2: arrivals: the time between two arrivals is missing
+            nodes 1 speed fast              | line 2: speed: the value must be a number, not 'fast'
+            site b takes a                  | line 2: site: no node belongs to site 'a'
+            at 3 explode n1                 | line 2: explode: unknown change
+            balance hysteresis 0            | line 2: hysteresis: the value is 0.0; it must lie between
+            until 5 6                       | line 2: until: unexpected '6' at the end of the line
+            gossip slow                     | line 2: gossip: 'slow' is not allowed; it must be real or fast
+            at 3 memory n1 -4MB             | line 2: memory: the value is -4MB; it must lie between
             until 5                         | line 2: the scenario has neither jobs nor arrivals
             """)
     void invalidLineIsReportedWithNumberAndReason(String line, String message) {

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.fulcrum.runtime.core.balance.Cause;
-import org.fulcrum.runtime.core.balance.InvalidLineException;
+import org.fulcrum.runtime.core.balance.Parameters;
+import org.fulcrum.runtime.input.InvalidLineException;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
@@ -22,7 +23,9 @@ class SimulationTest {
 
     @Test
     void sameSeedGivesSameResult() {
-        assertEquals(Experiment.runRandom("ours", 7), Experiment.runRandom("ours", 7));
+        assertEquals(
+                Experiment.runRandom("ours", 7, Parameters.DEFAULT, RunObserver.NONE),
+                Experiment.runRandom("ours", 7, Parameters.DEFAULT, RunObserver.NONE));
         assertEquals(run("sites", "ours", 3).log(), run("sites", "ours", 3).log());
     }
 
@@ -103,11 +106,11 @@ class SimulationTest {
     /** docs/simulator.md has the results of a larger run with 3,000 scenarios. */
     @Test
     void fulcrumPolicyIsBestInRandomScenarios() {
-        Experiment.PolicySummary ours = Experiment.summarize("ours", 1, 60);
+        Experiment.PolicySummary ours = Experiment.summarize("ours", 1, 60, Parameters.DEFAULT, RunObserver.NONE);
         assertTrue(ours.relativeMean() < 1.1 && ours.relativeWorst() < 1.5, ours::toString);
         assertTrue(ours.movesForProcess() < 0.5, ours::toString);
         for (String policy : OTHER_POLICIES) {
-            Experiment.PolicySummary other = Experiment.summarize(policy, 1, 60);
+            Experiment.PolicySummary other = Experiment.summarize(policy, 1, 60, Parameters.DEFAULT, RunObserver.NONE);
             assertTrue(ours.relativeMean() < other.relativeMean(), () -> ours + " " + other);
             assertTrue(ours.relativeWorst() < other.relativeWorst(), () -> ours + " " + other);
         }
@@ -119,7 +122,9 @@ class SimulationTest {
      */
     @Test
     void processesLeaveThrashingNodes() {
-        assertTrue(Experiment.runRandom("ours", 1143).relativeSlowdown() < 2);
+        assertTrue(Experiment.runRandom("ours", 1143, Parameters.DEFAULT, RunObserver.NONE)
+                        .relativeSlowdown()
+                < 2);
     }
 
     @Test

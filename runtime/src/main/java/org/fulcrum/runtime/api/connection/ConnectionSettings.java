@@ -36,9 +36,4 @@ public record ConnectionSettings(
     public static ConnectionSettings of(String name, String cluster, List<String> seeds) {
         return new ConnectionSettings(name, cluster, "auto", 0, seeds);
     }
-
-    /** Returns a value of a configuration file. A {@code #} at its start or after a space begins a comment. */
-    public static String withoutComment(String value) {
-        return value.replaceFirst("(?s)(^|\\s)#.*", "").strip();
-    }
 }

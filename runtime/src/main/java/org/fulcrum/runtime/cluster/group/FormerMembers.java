@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.cluster.message.Seed;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.platform.TextFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

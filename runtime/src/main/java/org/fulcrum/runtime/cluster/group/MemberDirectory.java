@@ -14,6 +14,7 @@ import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.input.NearestWord;
 import org.fulcrum.runtime.security.Identity;
 import org.jgroups.Address;
 import org.jgroups.protocols.relay.SiteUUID;
@@ -133,7 +134,12 @@ public final class MemberDirectory {
         MemberAddress known = addressByName.get(node);
         if (known == null) {
             throw new OperatorException(
-                    "unknown-node", "no node named " + node + " is known; `fulcrum nodes` lists the known nodes");
+                    "unknown-node",
+                    "no node named " + node + " is known; "
+                            + NearestWord.among(addressByName.keySet(), node)
+                                    .map(near -> "did you mean " + near + "? ")
+                                    .orElse("")
+                            + "`fulcrum nodes` lists the known nodes");
         }
         String itsSite = otherSite(known.address).orElse(site);
         if (!canReach(known.address)) {

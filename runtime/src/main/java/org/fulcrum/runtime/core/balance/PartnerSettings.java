@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.fulcrum.runtime.input.InvalidLineException;
 
 /**
  * The settings of the policy that replace {@code site.partners} and {@code site.public} of the configuration. The keys
@@ -28,7 +29,7 @@ public final class PartnerSettings {
 
     /** Returns the node for which a key is meant; empty for all other keys. */
     public static Optional<String> nodeOf(String name) {
-        Matcher key = KEY.matcher(name);
+        Matcher key = KEY.matcher(Setting.nameOf(name));
         return key.matches() ? Optional.ofNullable(key.group(2)) : Optional.empty();
     }
 

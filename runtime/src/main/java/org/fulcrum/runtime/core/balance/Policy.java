@@ -1,12 +1,15 @@
 package org.fulcrum.runtime.core.balance;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.input.InvalidLineException;
 
 /**
  * The balance settings that people have changed. All other parameters have the values of {@link Parameters#DEFAULT}.
@@ -21,13 +24,19 @@ public record Policy(Map<String, String> settings) {
     /** Word that stands for all sites in the list of detached sites. */
     public static final String ALL_SITES = "all";
 
+    /** The name of the change that resets settings. Its value is {@code all}, or names with commas between them. */
+    public static final String RESET = "reset";
+
+    /** Max length of a policy as text, which must fit into a message. */
+    public static final int MAX_CHARS = 60_000;
+
     private static final String DETACHED = "detached";
     private static final String FORBIDDEN = "forbidden";
     private static final String NO_NAMES = "none";
     private static final String AUTOMATION = "automation";
     private static final String AGGRESSIVENESS = "aggressiveness";
     private static final List<String> APPLIED_FIRST = List.of(AUTOMATION, AGGRESSIVENESS);
-    private static final List<String> SET_BY_AGGRESSIVENESS =
+    static final List<String> SET_BY_AGGRESSIVENESS =
             List.of("hysteresis", "margin", "payback", "residencyMillis", "movesInFlight");
 
     /** Copies the map and keeps its order. */
@@ -42,12 +51,17 @@ public record Policy(Map<String, String> settings) {
      * @throws InvalidLineException if the name or the value is invalid
      */
     public Policy with(String name, String value) throws InvalidLineException {
-        PolicyText.set(Parameters.DEFAULT, name + " " + value, 1);
+        return with(Setting.parse(name + " " + value, 1), 1);
+    }
+
+    private Policy with(Setting setting, int line) throws InvalidLineException {
+        PolicyText.set(Parameters.DEFAULT, setting, line);
+        String name = setting.name();
         Map<String, String> others = new LinkedHashMap<>(settings);
         if (name.equals(AGGRESSIVENESS)) {
             SET_BY_AGGRESSIVENESS.forEach(others::remove);
         }
-        others.put(name, value);
+        others.put(name, setting.value());
         others.remove(DETACHED, NO_NAMES);
         others.remove(FORBIDDEN, NO_NAMES);
         if (PartnerSettings.isKey(name)) {
@@ -57,8 +71,49 @@ public record Policy(Map<String, String> settings) {
         APPLIED_FIRST.stream().filter(others::containsKey).forEach(n -> ordered.put(n, others.get(n)));
         others.forEach(ordered::putIfAbsent);
         Policy changed = new Policy(ordered);
-        PolicyText.parse(changed.text());
+        changed.apply(line);
         return changed;
+    }
+
+    /**
+     * Returns this policy without some settings, or with their values in {@code configured}. The word {@code all}
+     * stands for all settings of the balance. It leaves the sites and the forbidden names as they are.
+     */
+    public Policy reset(String names, Policy configured) throws InvalidLineException {
+        Set<String> removed = new HashSet<>();
+        for (String typed : names.equals("all") ? PolicyText.NAMES : List.of(names.split(",", -1))) {
+            String name = Setting.parse(typed + " 0", 1).name();
+            if (!isAboutPeers(name)) {
+                removed.add(name);
+            } else if (!names.equals("all")) {
+                throw new InvalidLineException(
+                        1, name, "this setting cannot be reset; use `fulcrum site` or `fulcrum key allow`");
+            }
+        }
+        Map<String, String> next = new LinkedHashMap<>();
+        for (String name : APPLIED_FIRST) {
+            Optional.ofNullable((removed.contains(name) ? configured : this).settings.get(name))
+                    .ifPresent(value -> next.put(name, value));
+        }
+        settings.keySet().stream()
+                .filter(name -> !removed.contains(name))
+                .forEach(name -> next.putIfAbsent(name, settings.get(name)));
+        Policy changed = new Policy(next);
+        changed.apply(1);
+        return changed;
+    }
+
+    /** Returns whether a setting concerns sites or certificates, and not the balance. */
+    static boolean isAboutPeers(String name) {
+        return name.equals(DETACHED) || name.equals(FORBIDDEN) || PartnerSettings.isKey(name);
+    }
+
+    private Parameters apply(int line) throws InvalidLineException {
+        Parameters parameters = Parameters.DEFAULT;
+        for (Map.Entry<String, String> entry : settings.entrySet()) {
+            parameters = PolicyText.set(parameters, new Setting(entry.getKey(), entry.getValue()), line);
+        }
+        return parameters;
     }
 
     /**
@@ -67,16 +122,12 @@ public record Policy(Map<String, String> settings) {
      * @throws InvalidLineException if a line is invalid
      */
     public static Policy parse(String text) throws InvalidLineException {
-        PolicyText.parse(text);
-        Policy policy = NONE;
-        for (String line : text.lines().toList()) {
-            String bare = line.replaceFirst("#.*", "").strip();
-            if (!bare.isEmpty()) {
-                String[] words = bare.split("\\s+", -1);
-                policy = policy.with(words[0], words[1]);
-            }
+        if (text.length() > MAX_CHARS) {
+            throw new InvalidLineException(1, "the policy has more than " + MAX_CHARS + " characters");
         }
-        return policy;
+        Policy[] policy = {NONE};
+        PolicyText.forEachLine(text, (line, number) -> policy[0] = policy[0].with(Setting.parse(line, number), number));
+        return policy[0];
     }
 
     /** Returns the settings as text, one line {@code NAME VALUE} per setting. */
@@ -89,7 +140,7 @@ public record Policy(Map<String, String> settings) {
     /** Returns all balance parameters under this policy. */
     public Parameters parameters() {
         try {
-            return PolicyText.parse(text());
+            return apply(1);
         } catch (InvalidLineException impossible) {
             throw new IllegalStateException("a policy is made of valid settings", impossible);
         }

@@ -2,50 +2,55 @@ package org.fulcrum.runtime.core.balance;
 
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.input.InvalidLineException;
 
-/**
- * Reads balance parameters from text. Each line is {@code NAME VALUE}, and {@code #} begins a comment. The lines
- * {@code automation} and {@code aggressiveness} must come first, because {@code aggressiveness} overwrites other
- * parameters.
- */
-public final class PolicyText {
+/** Checks the settings of a policy, and applies them to the parameters of the balance. */
+final class PolicyText {
     static final Pattern SITE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Map<String, BiFunction<Parameters, Double, Parameters>> NUMBER_SETTERS = numberSetters();
 
+    /** The names of all settings. */
+    static final List<String> NAMES = Stream.concat(
+                    Stream.of(
+                            "automation", "aggressiveness", "detached", "forbidden", "jobMoves", "partners", "public"),
+                    NUMBER_SETTERS.keySet().stream())
+            .toList();
+
+    /** Handles a line that has no comment and is not empty. */
+    interface LineHandler {
+        void accept(String line, int number) throws InvalidLineException;
+    }
+
     private PolicyText() {}
 
-    /** Parses a text of any number of lines. Parameters that are not in the text have their default value. */
-    public static Parameters parse(String text) throws InvalidLineException {
-        Parameters parameters = Parameters.DEFAULT;
+    static void forEachLine(String text, LineHandler handler) throws InvalidLineException {
         int number = 0;
         for (String raw : text.lines().toList()) {
             number++;
-            String line = raw.replaceFirst("#.*", "").strip();
+            String line = raw.split("#", 2)[0].replaceAll("\\h", " ").strip();
             if (!line.isEmpty()) {
-                parameters = set(parameters, line, number);
+                handler.accept(line, number);
             }
         }
-        return parameters;
     }
 
-    /** Returns the parameters after one line has been applied. The line's number is only used in error messages. */
-    public static Parameters set(Parameters parameters, String line, int number) throws InvalidLineException {
-        String[] words = line.strip().split("\\s+", -1);
-        if (words.length != 2) {
-            throw new InvalidLineException(number, "expected NAME VALUE, found '" + line.strip() + "'");
-        }
+    /** Returns the parameters after one setting has been applied. The line's number is only used in error messages. */
+    static Parameters set(Parameters parameters, Setting setting, int number) throws InvalidLineException {
         try {
-            return set(parameters, words[0], words[1]);
+            return set(parameters, setting.name(), setting.value());
         } catch (NumberFormatException notANumber) {
-            throw new InvalidLineException(number, words[0] + " must be a number, not '" + words[1] + "'");
+            throw new InvalidLineException(
+                    number, setting.name(), "the value must be a number, not '" + setting.value() + "'");
         } catch (IllegalArgumentException invalid) {
-            throw new InvalidLineException(number, String.valueOf(invalid.getMessage()));
+            throw new InvalidLineException(number, setting.name(), String.valueOf(invalid.getMessage()));
         }
     }
 
@@ -70,13 +75,10 @@ public final class PolicyText {
         if (name.equals("forbidden")) {
             return checkForbidden(p, value);
         }
-        BiFunction<Parameters, Double, Parameters> number = NUMBER_SETTERS.get(name);
-        if (number == null) {
-            throw new IllegalArgumentException("no parameter is named '" + name
-                    + "'; the parameters are automation, aggressiveness, detached, forbidden, jobMoves, partners, public, "
-                    + String.join(", ", NUMBER_SETTERS.keySet()));
+        if (value.matches("(?s).*[dDfF]")) { // Java would take the d of 1d for the type of the number
+            throw new NumberFormatException();
         }
-        return number.apply(p, Double.valueOf(value));
+        return Objects.requireNonNull(NUMBER_SETTERS.get(name)).apply(p, Double.valueOf(value));
     }
 
     /**

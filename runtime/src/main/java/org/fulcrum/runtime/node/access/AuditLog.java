@@ -1,12 +1,11 @@
 package org.fulcrum.runtime.node.access;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -15,16 +14,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.log.LogEvent;
@@ -53,8 +52,8 @@ public final class AuditLog {
     /** Earlier releases have appended an event to a line that was cut off. */
     private static final Pattern EVENT_START = Pattern.compile("(?=\\{\"version\":\\d+,\"time\":\")");
 
-    /** Events, and the number of damaged lines among them. */
-    public record Excerpt(List<JsonObject> events, int damagedLines) {}
+    /** Events, the number of damaged lines among them, and whether older events were left out. */
+    public record Excerpt(List<JsonObject> events, int damagedLines, boolean hasMore) {}
 
     private final Path file;
     private final long maxBytes;
@@ -146,39 +145,67 @@ public final class AuditLog {
     }
 
     /**
-     * Returns the latest events in the two newest files, the oldest event first. Operators and administrators see all
+     * Returns the latest events that a filter selects, the oldest event first. Operators and administrators see all
      * events. Other callers see their own requests and those for their programs.
      */
-    public Excerpt latest(int count, Caller reader) throws IOException {
+    public Excerpt latest(int count, Caller reader, AuditFilter filter) throws IOException {
         String name = PlainText.ofJson(new JsonPrimitive(reader.name()).toString());
-        Deque<String> lines = new ArrayDeque<>();
-        for (Path part : Stream.of(fileOfAge(1), file).filter(Files::exists).toList()) {
-            try (BufferedReader in =
-                    new BufferedReader(new InputStreamReader(Files.newInputStream(part), StandardCharsets.UTF_8))) {
-                for (String line : (Iterable<String>) in.lines().flatMap(EVENT_START::splitAsStream)::iterator) {
-                    // Quotes within values are escaped, so only the real fields can match.
-                    if (reader.role().includes(Role.OPERATOR)
-                            || line.contains(",\"caller\":" + name)
-                            || line.contains(",\"owner\":" + name)) {
-                        lines.addLast(line);
-                    }
-                    if (lines.size() > Math.min(count, MAX_EVENTS)) {
-                        lines.removeFirst();
+        boolean seesAll = reader.role().includes(Role.OPERATOR);
+        List<JsonObject> events = new ArrayList<>();
+        int damagedLines = 0;
+        for (Path part : filesSince(filter.since())) {
+            try (ReverseLines lines = new ReverseLines(part)) {
+                while (lines.hasNext()) {
+                    for (String line :
+                            List.of(EVENT_START.split(lines.next(), -1)).reversed()) {
+                        // Quotes within values are escaped, so only the real fields can match.
+                        if (line.isBlank()
+                                || !seesAll
+                                        && !line.contains(",\"caller\":" + name)
+                                        && !line.contains(",\"owner\":" + name)) {
+                            continue;
+                        }
+                        Optional<JsonObject> event = parse(line);
+                        damagedLines += event.isEmpty() ? 1 : 0;
+                        event.filter(filter::selects).ifPresent(events::add);
+                        if (events.size() > Math.min(count, MAX_EVENTS)) {
+                            return new Excerpt(
+                                    events.subList(0, events.size() - 1).reversed(), damagedLines, true);
+                        }
                     }
                 }
             }
         }
-        List<JsonObject> events = lines.stream().flatMap(AuditLog::parse).toList();
-        return new Excerpt(
-                events, (int) lines.stream().filter(line -> !line.isBlank()).count() - events.size());
+        return new Excerpt(events.reversed(), damagedLines, false);
     }
 
-    /** Skips a line that a crash or a full disk has cut off. */
-    private static Stream<JsonObject> parse(String line) {
+    /**
+     * Returns the files that were written after a time, the newest first. The clock of a file server may be 1 h late.
+     */
+    private List<Path> filesSince(Instant since) throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (int age = 0; age <= OLD_FILES; age++) {
+            Path part = fileOfAge(age);
+            if (Files.exists(part)
+                    && Files.getLastModifiedTime(part)
+                            .toInstant()
+                            .plus(Duration.ofHours(1))
+                            .isAfter(since)) {
+                files.add(part);
+            }
+        }
+        return files;
+    }
+
+    /** Returns empty for a line that a crash or a full disk has cut off. */
+    private static Optional<JsonObject> parse(String line) {
         try {
-            return JsonParser.parseString(line) instanceof JsonObject event ? Stream.of(event) : Stream.empty();
+            return JsonParser.parseString(line) instanceof JsonObject event
+                            && event.asMap().values().stream().allMatch(JsonElement::isJsonPrimitive)
+                    ? Optional.of(event)
+                    : Optional.empty();
         } catch (JsonParseException damaged) {
-            return Stream.empty();
+            return Optional.empty();
         }
     }
 }

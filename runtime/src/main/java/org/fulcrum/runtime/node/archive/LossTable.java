@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.platform.TextFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

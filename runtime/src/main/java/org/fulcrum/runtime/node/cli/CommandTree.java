@@ -15,6 +15,7 @@ import org.fulcrum.runtime.node.cli.cluster.PolicyVerb;
 import org.fulcrum.runtime.node.cli.cluster.SimulateVerb;
 import org.fulcrum.runtime.node.cli.cluster.SiteVerb;
 import org.fulcrum.runtime.node.cli.cluster.SitesVerb;
+import org.fulcrum.runtime.node.cli.cluster.StatusVerb;
 import org.fulcrum.runtime.node.cli.cluster.TopVerb;
 import org.fulcrum.runtime.node.cli.cluster.UndrainVerb;
 import org.fulcrum.runtime.node.cli.job.JobsVerb;
@@ -36,13 +37,11 @@ import org.fulcrum.runtime.node.cli.setup.KeyVerb;
 import org.fulcrum.runtime.node.cli.setup.NodeRunner;
 import org.fulcrum.runtime.node.cli.setup.NodeVerb;
 import org.fulcrum.runtime.node.cli.setup.ReloadVerb;
-import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** Builds the command line {@code fulcrum} with all its verbs. */
 public final class CommandTree {
-    private static final int SYNOPSIS_INDENT = "usage: ".length();
 
     private CommandTree() {}
 
@@ -53,9 +52,9 @@ public final class CommandTree {
             description = "Moves running, unmodified Linux processes from one machine to another.",
             footer = {
                 "",
-                "For details about a verb, run fulcrum VERB --help.",
+                "For details about a verb, run fulcrum help VERB.",
                 "fulcrum console opens the console, if the package fulcrum-console is installed.",
-                "Exit status: 0 done, 1 refused or rolled back, 2 wrong usage, 69 no local node, 74 output not written."
+                "Exit status: 0 done, 1 refused or rolled back, 2 wrong usage, 3 partly done, 69 no local node, 74 output not written."
             })
     private static final class Root {}
 
@@ -73,8 +72,17 @@ public final class CommandTree {
             return withVerbs(List.of()).execute(args);
         }
         Map<String, Supplier<Object>> verbs = verbs(runner, true);
-        Supplier<Object> named = args.length == 0 ? null : verbs.get(args[0]);
-        return withVerbs(named == null ? verbs.values() : List.of(named)).execute(args);
+        // These two verbs describe the others.
+        Supplier<Object> named = args.length == 0 || args[0].matches("help|completion") ? null : verbs.get(args[0]);
+        CommandLine root = withVerbs(named == null ? verbs.values() : List.of(named));
+        if (args.length < 2 || !args[0].startsWith("-")) {
+            return root.execute(args);
+        }
+        try {
+            return root.execute(LeadingFlags.moveBehindVerb(List.of(args), root).toArray(String[]::new));
+        } catch (CommandLine.ParameterException wrong) {
+            return UsageErrors.printUsageError(wrong);
+        }
     }
 
     /**
@@ -88,6 +96,7 @@ public final class CommandTree {
         verbs.put("doctor", DoctorVerb::new);
         verbs.put("run", () -> passingOptionsOn(new RunVerb()));
         verbs.put("mpirun", () -> passingOptionsOn(new MpirunVerb()));
+        verbs.put("status", StatusVerb::new);
         verbs.put("ps", PsVerb::new);
         verbs.put("jobs", JobsVerb::new);
         verbs.put("wait", WaitVerb::new);
@@ -115,6 +124,8 @@ public final class CommandTree {
         verbs.put("policy", PolicyVerb::new);
         verbs.put("decisions", DecisionsVerb::new);
         verbs.put("simulate", SimulateVerb::new);
+        verbs.put("help", HelpVerb::new);
+        verbs.put("completion", CompletionVerb::new);
         return verbs;
     }
 
@@ -129,12 +140,8 @@ public final class CommandTree {
         verbs.forEach(verb -> root.addSubcommand(verb.get()));
         addVersion(root);
         root.setExpandAtFiles(false).setUsageHelpWidth(120).setCaseInsensitiveEnumValuesAllowed(true);
-        root.setParameterExceptionHandler((wrong, args) -> usage(wrong));
-        root.setExecutionExceptionHandler((failed, command, parsed) -> {
-            command.getErr().println("fulcrum: " + failed.getMessage());
-            command.getErr().flush();
-            return ExitStatus.REFUSED;
-        });
+        root.setParameterExceptionHandler((wrong, _) -> UsageErrors.printUsageError(wrong));
+        root.setExecutionExceptionHandler((failed, command, _) -> UsageErrors.printFailure(failed, command));
         return root;
     }
 
@@ -142,17 +149,5 @@ public final class CommandTree {
         command.getCommandSpec().versionProvider(() ->
                 new String[] {"fulcrum " + Release.current().describe()});
         command.getSubcommands().values().forEach(CommandTree::addVersion);
-    }
-
-    /** Prints the error and then the correct syntax. These are only two lines, so that the error stays visible. */
-    private static int usage(CommandLine.ParameterException wrong) {
-        CommandLine verb = wrong.getCommandLine();
-        String synopsis = verb.getHelp().synopsis(SYNOPSIS_INDENT).strip();
-        verb.getErr().println("fulcrum: " + wrong.getMessage());
-        verb.getErr()
-                .println("usage: %s; for details, run %s --help"
-                        .formatted(synopsis, verb.getCommandSpec().qualifiedName()));
-        verb.getErr().flush();
-        return ExitStatus.USAGE;
     }
 }

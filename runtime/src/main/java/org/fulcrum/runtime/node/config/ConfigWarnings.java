@@ -3,22 +3,18 @@ package org.fulcrum.runtime.node.config;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.input.file.InvalidFileException;
+import org.fulcrum.runtime.input.file.PropertyLines;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
-import org.fulcrum.runtime.platform.TextFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,28 +30,28 @@ public final class ConfigWarnings {
     /** The exit status of getent(1) for a name that does not exist. */
     private static final int NOT_FOUND = 2;
 
-    private final Path file;
-    private final ConfigEntries entries;
+    private final PropertyLines entries;
     private final List<Diagnosis> warnings = new ArrayList<>();
     private int lookupsLeft = MAX_LOOKUPS;
 
-    private ConfigWarnings(Path file, ConfigEntries entries) {
-        this.file = file;
+    private ConfigWarnings(PropertyLines entries) {
         this.entries = entries;
     }
 
     /** Returns at most 50 warnings; none for a file that is missing or has an error. */
     public static List<Diagnosis> of(Path file) {
         try {
-            String text = TextFile.read(file);
-            ConfigWarnings check = new ConfigWarnings(file, ConfigEntries.parse(file, text));
-            check.checkAddress(ConfigFile.parse(file, text));
+            ConfigWarnings check = new ConfigWarnings(PropertyLines.readConfiguration(file));
+            check.checkAddress(new ConfigFile(check.entries).config());
             Stream.of("people.admin", "people.operator", "people.viewer")
                     .flatMap(key -> check.entries.get(key).stream())
                     .forEach(check::checkPeople);
-            check.checkRepeatedKeys();
+            check.entries
+                    .repeatedKeys()
+                    .forEach(line ->
+                            check.warnings.add(Level.WARNING.of("config", PlainText.of(line), "remove one of them")));
             return check.warnings.stream().limit(MAX_WARNINGS).toList();
-        } catch (IOException | ConfigException reportedElsewhere) {
+        } catch (InvalidFileException reportedElsewhere) {
             return List.of();
         }
     }
@@ -74,19 +70,9 @@ public final class ConfigWarnings {
         return lines;
     }
 
-    private void warn(ConfigEntries.Entry entry, String text, String fix) {
+    private void warn(PropertyLines.Entry entry, String text, String fix) {
         warnings.add(Level.WARNING.of(
-                "config", PlainText.of(file + ":" + entry.line() + ": " + entry.key() + ": " + text), fix));
-    }
-
-    private void checkRepeatedKeys() {
-        Map<String, ConfigEntries.Entry> earlier = new HashMap<>();
-        for (ConfigEntries.Entry entry : entries.all()) {
-            ConfigEntries.Entry replaced = earlier.put(entry.key(), entry);
-            if (replaced != null) {
-                warn(entry, "this line replaces line " + replaced.line(), "remove one of them");
-            }
-        }
+                "config", PlainText.of(entries.file() + ":" + entry.line() + ": " + entry.key() + ": " + text), fix));
     }
 
     private void checkAddress(NodeConfig config) {
@@ -109,8 +95,8 @@ public final class ConfigWarnings {
         }
     }
 
-    private void checkPeople(ConfigEntries.Entry entry) {
-        for (String name : ConfigEntries.words(entry.value())) {
+    private void checkPeople(PropertyLines.Entry entry) {
+        for (String name : PropertyLines.words(entry.value())) {
             boolean isGroup = name.startsWith("@");
             if (!name.equals("*") && isUnknown(isGroup ? "group" : "passwd", name.substring(isGroup ? 1 : 0))) {
                 warn(
@@ -127,15 +113,14 @@ public final class ConfigWarnings {
             if (lookupsLeft-- <= 0) {
                 return false;
             }
-            Process getent = ChildProcesses.start(
-                    new ProcessBuilder("getent", "--", database, name).redirectError(ProcessBuilder.Redirect.DISCARD));
-            CompletableFuture<?> unusedTimeout = getent.onExit()
-                    .orTimeout(LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionally(_ -> getent.destroyForcibly());
-            String answer = new String(getent.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            int status = getent.onExit().join().exitValue();
+            ChildProcesses.Result result = ChildProcesses.run(
+                            new ProcessBuilder("getent", "--", database, name)
+                                    .redirectError(ProcessBuilder.Redirect.DISCARD),
+                            LOOKUP_TIMEOUT)
+                    .orElse(new ChildProcesses.Result(-1, ""));
+            int status = result.status();
             lookupsLeft = status == 0 || status == NOT_FOUND ? lookupsLeft : 0;
-            return status == NOT_FOUND || status == 0 && !answer.startsWith(name + ":");
+            return status == NOT_FOUND || status == 0 && !result.output().startsWith(name + ":");
         } catch (IOException noGetent) {
             return false;
         }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,7 @@ public final class LiveConfig {
     }
 
     /** Reads and checks a file. */
-    public static LiveConfig read(Path file) throws ConfigException {
+    public static LiveConfig read(Path file) throws InvalidFileException {
         ConfigFile text = ConfigFile.open(file);
         return new LiveConfig(file, text.values(), text.config());
     }
@@ -77,11 +78,11 @@ public final class LiveConfig {
     }
 
     /** Reads the file again. If the file has an error, nothing changes. */
-    public synchronized Changes reload() throws ConfigException {
+    public synchronized Changes reload() throws InvalidFileException {
         LiveConfig next;
         try {
             next = read(file);
-        } catch (ConfigException wrong) {
+        } catch (InvalidFileException wrong) {
             LOG.error(LogEvent.CONFIG_REJECTED, "keeping the previous configuration: {}", wrong.getMessage());
             throw wrong;
         }
@@ -113,7 +114,7 @@ public final class LiveConfig {
             List<String> keys = reload().needRestart();
             current.credentials();
             return keys.stream().findFirst().map(key -> key + " has changed");
-        } catch (ConfigException | IOException unusable) {
+        } catch (InvalidFileException | IOException unusable) {
             return Optional.of(String.valueOf(unusable.getMessage()));
         }
     }

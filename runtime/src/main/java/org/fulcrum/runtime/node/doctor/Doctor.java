@@ -16,7 +16,8 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.cluster.message.Seed;
-import org.fulcrum.runtime.node.config.ConfigException;
+import org.fulcrum.runtime.input.file.InvalidFileException;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.node.config.ConfigFile;
 import org.fulcrum.runtime.node.config.ConfigWarnings;
 import org.fulcrum.runtime.node.config.Diagnosis;
@@ -26,7 +27,6 @@ import org.fulcrum.runtime.node.config.StartCheck;
 import org.fulcrum.runtime.node.join.SystemService;
 import org.fulcrum.runtime.node.socket.NodeStatus;
 import org.fulcrum.runtime.platform.DefaultPaths;
-import org.fulcrum.runtime.platform.TextFile;
 import org.fulcrum.runtime.security.Credentials;
 
 /** Runs all checks for the node of this machine. */
@@ -66,7 +66,7 @@ public final class Doctor {
             results.accept(checkFile());
             ConfigWarnings.of(file).forEach(results);
             return Optional.of(config);
-        } catch (ConfigException wrong) {
+        } catch (InvalidFileException wrong) {
             results.accept(Level.ERROR.of(
                     "config",
                     String.valueOf(wrong.getMessage()),

@@ -62,12 +62,16 @@ final class JobTable {
                     Files.move(file, file.resolveSibling("job-list.unreadable"), StandardCopyOption.REPLACE_EXISTING);
             throw new IOException("its format is unknown; the file is now " + saved);
         }
+        int damagedLines = 0;
         for (String line : lines.subList(1, lines.size())) {
             try {
                 index(JobJson.GSON.fromJson(line, JobEntry.class));
             } catch (RuntimeException damaged) {
-                LOG.warn(LogEvent.FILE_ERROR, "skipping a damaged line of {}", file);
+                damagedLines++;
             }
+        }
+        if (damagedLines > 0) {
+            LOG.warn(LogEvent.FILE_ERROR, "skipping the damaged lines of {}: {}", file, damagedLines);
         }
     }
 

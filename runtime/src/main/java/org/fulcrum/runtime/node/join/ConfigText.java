@@ -24,8 +24,8 @@ record ConfigText(String text) {
 
     /** An entry ends before a comment or at the end of its line. A backslash continues the line. */
     private Optional<MatchResult> lastEntry(String key) {
-        return Pattern.compile(
-                        "(?m)^\\h*" + Pattern.quote(key) + "(?![\\w.])\\h*[=:]?\\h*((?:.*\\\\\\R)*.*?)(?=\\h+#|\\h*$)")
+        return Pattern.compile("(?mi)^\\h*+" + Pattern.quote(key)
+                        + "(?![\\w.])\\h*+[=:]?(?:\\h++(?!#))?((?:.*\\\\\\R)*+(?:\\S++|\\h++(?!#|$))*+)")
                 .matcher(text)
                 .results()
                 .reduce((earlier, later) -> later);

@@ -9,12 +9,12 @@ import org.fulcrum.runtime.cluster.group.PortProbe;
 import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.cluster.request.Checkups;
-import org.fulcrum.runtime.node.config.ConfigException;
+import org.fulcrum.runtime.input.file.InvalidFileException;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.node.config.ConfigFile;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.membership.FramedRequests;
 import org.fulcrum.runtime.platform.DefaultPaths;
-import org.fulcrum.runtime.platform.TextFile;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
@@ -37,10 +37,10 @@ public record JoinPlan(String text, NodeConfig config, boolean changed, boolean 
     /**
      * Returns the plan, after checking that the first machine answers with the same key. Does not change the file.
      *
-     * @throws ConfigException if the configuration or the key is unusable
+     * @throws InvalidFileException if the configuration or the key is unusable
      * @throws IOException if the first machine cannot be reached
      */
-    public static JoinPlan of(Path file, Seed first) throws ConfigException, IOException {
+    public static JoinPlan of(Path file, Seed first) throws InvalidFileException, IOException {
         ConfigText before = new ConfigText(Files.exists(file) ? TextFile.read(file) : NEW_FILE);
         Optional<String> bound =
                 before.value("bind.address").filter(address -> !address.matches("|auto|localhost|127\\..*|::1"));
@@ -66,7 +66,7 @@ public record JoinPlan(String text, NodeConfig config, boolean changed, boolean 
             requireSameCluster(file, first, credentials);
             requireClusterPort(first, config, credentials);
         } else if (config.clusterPort() != first.port()) {
-            throw new ConfigException(
+            throw new InvalidFileException(
                     file,
                     "cluster.port is %1$d; run `fulcrum join %2$s:%1$d` on all machines"
                             .formatted(config.clusterPort(), first.host()));
@@ -111,10 +111,10 @@ public record JoinPlan(String text, NodeConfig config, boolean changed, boolean 
     }
 
     private static Credentials credentials(Path file, NodeConfig config, Seed first, boolean isFirst)
-            throws ConfigException {
+            throws InvalidFileException {
         if (config.security().availableKeys().isEmpty()) {
             Path key = ClusterKey.DEFAULT_FILE;
-            throw new ConfigException(
+            throw new InvalidFileException(
                     key,
                     "the key of the cluster is missing; "
                             + (isFirst
@@ -127,21 +127,21 @@ public record JoinPlan(String text, NodeConfig config, boolean changed, boolean 
         try {
             return config.credentials();
         } catch (IOException unusable) {
-            throw new ConfigException(file, String.valueOf(unusable.getMessage()));
+            throw new InvalidFileException(file, String.valueOf(unusable.getMessage()));
         }
     }
 
     private static void requireSameCluster(Path file, Seed first, Credentials credentials)
-            throws ConfigException, IOException {
+            throws InvalidFileException, IOException {
         try {
             if (PortProbe.identify(first, credentials).equals(Optional.of(credentials.self()))) {
-                throw new ConfigException(
+                throw new InvalidFileException(
                         file,
                         "the first machine is also called " + credentials.self().name()
                                 + "; change the host name, or set node.name");
             }
         } catch (SSLException refused) {
-            throw new ConfigException(file, "cannot join " + first.host() + ": " + refused.getMessage());
+            throw new InvalidFileException(file, "cannot join " + first.host() + ": " + refused.getMessage());
         } catch (IOException silent) {
             throw new IOException(
                     first + " is open, but no node answers: " + silent.getMessage() + "; run `fulcrum doctor` there",

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.operator;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +59,7 @@ public record PolicyCommands(Membership membership) implements PolicyOrders {
                 throw new OperatorException(
                         "unknown-node", "site " + site + " has no node " + unknown.get() + "; see `fulcrum nodes`");
             }
-            if (change.getKey().startsWith(NodePartners.PARTNERS)
+            if (change.getKey().toLowerCase(Locale.ROOT).startsWith(NodePartners.PARTNERS)
                     && List.of(change.getValue().split(",", -1)).contains(site)) {
                 throw new OperatorException(
                         "bad-policy", site + " is the local site, which always comes first; leave it out");

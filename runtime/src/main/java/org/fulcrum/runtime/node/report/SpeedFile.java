@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.OptionalDouble;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,7 @@ final class SpeedFile {
             return OptionalDouble.empty();
         }
         try {
-            JsonObject stored = new Gson().fromJson(Files.readString(file), JsonObject.class);
+            JsonObject stored = new Gson().fromJson(TextFile.read(file), JsonObject.class);
             double speed = stored.get("speed").getAsDouble();
             boolean same = stored.get("processor").getAsString().equals(processor)
                     && stored.get("version").getAsInt() == version;

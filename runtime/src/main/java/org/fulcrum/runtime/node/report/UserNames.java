@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.node.access.SystemAccounts;
-import org.fulcrum.runtime.platform.TextFile;
 import org.fulcrum.runtime.security.Account;
 
 /**

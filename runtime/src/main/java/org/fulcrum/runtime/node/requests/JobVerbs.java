@@ -68,6 +68,7 @@ record JobVerbs(
         answer.add("answered", JobJson.GSON.toJsonTree(survey.answered()));
         answer.add("silent", JobJson.GSON.toJsonTree(survey.silent()));
         answer.addProperty("self", member.self());
+        LocalReplies.addCaller(answer, view.reader());
         return answer;
     }
 

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Role;
 
 /** Builds the answers to local callers, and waits for the results that they need. */
 final class LocalReplies {
@@ -56,6 +58,12 @@ final class LocalReplies {
                     ? known
                     : new OperatorException("internal", String.valueOf(failed.getCause()));
         }
+    }
+
+    /** Adds the caller, so that a command can find the caller's own programs. */
+    static void addCaller(JsonObject answer, Caller caller) {
+        answer.addProperty("caller", caller.name());
+        answer.addProperty("isOperator", caller.role().includes(Role.OPERATOR));
     }
 
     /** Adds a line that the command prints on standard error. */

@@ -78,6 +78,7 @@ public final class LocalVerbs implements VerbHandler {
             case "migrate" -> migrate(operator, fields, progress);
             case "cancel" -> jobVerbs(operator, fields, progress).cancel();
             case "terms" -> terms(operator, fields);
+            case "node-names" -> NodeVerbs.addresses(member);
             case "standing" -> NodeVerbs.standing(operator, fields);
             case "drain-plan" -> NodeVerbs.plan(operator, fields);
             case "best-nodes" -> NodeVerbs.bestNodes(member, fields, caller.pid());
@@ -179,6 +180,7 @@ public final class LocalVerbs implements VerbHandler {
                 .forEach(job -> jobs.add(job.toString()));
         JsonObject answer = LocalReplies.ok("snapshot", snapshot);
         answer.add("startedHere", jobs);
+        LocalReplies.addCaller(answer, operator.caller());
         SeedCheck.warning(config.current(), member.clusterState().rows())
                 .ifPresent(line -> LocalReplies.addWarning(answer, line));
         answer.addProperty("runtimePid", ProcessHandle.current().pid());

@@ -14,11 +14,21 @@ import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 
 /**
- * Handles the requests about nodes at the local socket: {@code standing}, {@code drain-plan}, {@code policy},
- * {@code site}, {@code best-nodes} and {@code slurm-prolog}.
+ * Handles the requests about nodes at the local socket: {@code node-names}, {@code standing}, {@code drain-plan},
+ * {@code policy}, {@code site}, {@code best-nodes} and {@code slurm-prolog}.
  */
 final class NodeVerbs {
     private NodeVerbs() {}
+
+    /** Returns the address of each member. Unlike a snapshot, this answer waits for no other node. */
+    static JsonObject addresses(ClusterOperator.MemberParts member) {
+        JsonObject addresses = new JsonObject();
+        member.clusterState()
+                .rows()
+                .forEach(row -> addresses.addProperty(
+                        row.name(), row.report().observer() ? "" : row.report().address()));
+        return LocalReplies.ok("addresses", addresses);
+    }
 
     static JsonObject standing(Operator operator, RequestFields fields) throws OperatorException {
 

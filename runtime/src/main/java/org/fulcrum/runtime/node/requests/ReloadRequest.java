@@ -3,9 +3,9 @@ package org.fulcrum.runtime.node.requests;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.access.Operation;
-import org.fulcrum.runtime.node.config.ConfigException;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
@@ -29,7 +29,7 @@ record ReloadRequest(LiveConfig config, NodeAccess access) {
     private LiveConfig.Changes reload() throws OperatorException {
         try {
             return config.reload();
-        } catch (ConfigException wrong) {
+        } catch (InvalidFileException wrong) {
             throw new OperatorException(
                     "bad-config", wrong.getMessage() + "; the node keeps its previous configuration");
         }

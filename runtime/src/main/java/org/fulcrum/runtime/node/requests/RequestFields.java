@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.requests;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.time.Instant;
@@ -7,6 +8,8 @@ import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 
@@ -57,6 +60,18 @@ record RequestFields(JsonObject request) {
     Optional<String> optionalText(String name) {
         JsonElement value = request.get(name);
         return value != null && value.isJsonPrimitive() ? Optional.of(value.getAsString()) : Optional.empty();
+    }
+
+    /** Returns the texts of an array; empty if the field is missing. */
+    Set<String> textSet(String name) throws OperatorException {
+        JsonElement value = request.get(name);
+        if (value == null) {
+            return Set.of();
+        }
+        if (!(value instanceof JsonArray array) || !array.asList().stream().allMatch(JsonElement::isJsonPrimitive)) {
+            throw badRequest(name, "an array of texts");
+        }
+        return array.asList().stream().map(JsonElement::getAsString).collect(Collectors.toSet());
     }
 
     /** Returns the simple values of a JSON object by name; empty if the field is missing. */

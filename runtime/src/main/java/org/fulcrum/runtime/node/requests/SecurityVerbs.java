@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.requests;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,8 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.input.file.TextFile;
+import org.fulcrum.runtime.node.access.AuditFilter;
 import org.fulcrum.runtime.node.access.AuditLog;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.security.Action;
@@ -146,16 +149,25 @@ record SecurityVerbs(ClusterOperator.MemberParts member, AuditLog auditLog) {
         }
         try {
             JsonArray events = new JsonArray();
-            AuditLog.Excerpt excerpt = auditLog.latest(count, caller);
+            AuditLog.Excerpt excerpt = auditLog.latest(
+                    count,
+                    caller,
+                    new AuditFilter(
+                            fields.optionalText("since").isPresent() ? fields.time("since") : Instant.MIN,
+                            fields.optionalText("until").isPresent() ? fields.time("until") : Instant.MAX,
+                            fields.textSet("users"),
+                            fields.textSet("nodes"),
+                            fields.textSet("actions")));
             excerpt.events().forEach(events::add);
             JsonObject answer = LocalReplies.ok("events", events);
+            answer.addProperty("hasMore", excerpt.hasMore());
             if (excerpt.damagedLines() > 0) {
                 LocalReplies.addWarning(
                         answer, "damaged lines of the audit log are left out: " + excerpt.damagedLines());
             }
             return answer;
         } catch (IOException unreadable) {
-            throw new OperatorException("internal", "cannot read the audit log: " + unreadable);
+            throw new OperatorException("internal", "cannot read the audit log: " + TextFile.cause(unreadable));
         }
     }
 }

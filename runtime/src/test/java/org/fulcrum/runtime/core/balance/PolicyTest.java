@@ -7,7 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.fulcrum.runtime.input.InvalidLineException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PolicyTest {
     @Test
@@ -71,12 +75,49 @@ class PolicyTest {
     void errorsNameInvalidParameterValueOrLine() {
         InvalidLineException unknown =
                 assertThrows(InvalidLineException.class, () -> Policy.NONE.with("agressiveness", "2"));
-        assertTrue(String.valueOf(unknown.getMessage()).contains("no parameter is named 'agressiveness'"));
+        assertTrue(String.valueOf(unknown.getMessage()).contains("unknown parameter; did you mean aggressiveness?"));
         InvalidLineException level =
                 assertThrows(InvalidLineException.class, () -> Policy.NONE.with("aggressiveness", "6"));
         assertTrue(String.valueOf(level.getMessage()).contains("1 to 5, not 6"));
         InvalidLineException second =
                 assertThrows(InvalidLineException.class, () -> Policy.parse("automation full\nmargin much\n"));
         assertTrue(String.valueOf(second.getMessage()).startsWith("line 2: "), second::getMessage);
+    }
+
+    /** Nodes of earlier releases must be able to read the stored text. */
+    @ParameterizedTest
+    @CsvSource({
+        "AUTOMATION, Manual, automation manual",
+        "residencymillis, 5m, residencyMillis 300000",
+        "pauseMillis, 500 ms, pauseMillis 500",
+        "megabytesPerSecond, 1 GB/s, megabytesPerSecond 1000",
+        "memoryThreshold, 95%, memoryThreshold 0.95",
+        "Public.N1, ON, public.N1 yes"
+    })
+    void settingIsStoredInItsPlainSpelling(String name, String value, String line) throws InvalidLineException {
+        assertEquals(line + "\n", Policy.NONE.with(name, value).text());
+    }
+
+    @Test
+    void resetKeepsSitesAndForbiddenNames() throws InvalidLineException {
+        Policy changed =
+                Policy.parse("automation full\naggressiveness 5\nmargin 0.2\nforbidden n7\ndetached b\npartners c");
+        Policy configured = Policy.parse("automation partial");
+        assertEquals(
+                "automation partial\nforbidden n7\ndetached b\npartners c\n",
+                changed.reset("all", configured).text());
+        assertEquals(
+                changed.text().replace("margin 0.2\n", ""),
+                changed.reset("Margin", configured).text());
+        assertThrows(InvalidLineException.class, () -> changed.reset("forbidden", configured));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,a", "a,,b", "a b", "a\nforbidden none"})
+    void wrongListOfSitesIsRefused(String sites) {
+        assertEquals(
+                "detached: the value must be 'none', 'all' or site names separated by commas, not '" + sites + "'",
+                assertThrows(InvalidLineException.class, () -> Policy.NONE.with("detached", sites))
+                        .problem());
     }
 }

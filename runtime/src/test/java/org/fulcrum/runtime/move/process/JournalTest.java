@@ -32,7 +32,7 @@ class JournalTest {
     @TempDir
     private Path directory;
 
-    private static byte[] encodeImage() {
+    static byte[] encodeImage() {
         ThreadImage thread = new ThreadImage(
                 PID,
                 new Registers(new long[Registers.COUNT]),
@@ -55,7 +55,7 @@ class JournalTest {
     }
 
     /** Encodes the same image as {@link #encodeImage} in version 2, which has no sections. */
-    private static byte[] encodeUntaggedImage() {
+    static byte[] encodeUntaggedImage() {
         FrameWriter w = Wire.writer().putInt(PID).putLong(1L << 40).putInt(64);
         w.putInt(1).putInt(PID); // one thread
         for (int i = 0; i < Registers.COUNT; i++) {
@@ -70,7 +70,7 @@ class JournalTest {
     }
 
     /** Encodes an entry. The fields have the order of version 2, which release 0.0 writes. */
-    private static byte[] encodeEntry(int version, byte[] image) {
+    static byte[] encodeEntry(int version, byte[] image) {
         return Wire.writer()
                 .putU8(version)
                 .putU8(Takeover.Entry.FROZEN.code())

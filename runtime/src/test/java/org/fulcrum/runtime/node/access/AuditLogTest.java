@@ -4,12 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
@@ -39,7 +43,7 @@ class AuditLogTest {
     }
 
     private List<String> details(int count, Caller reader) throws IOException {
-        return log.latest(count, reader).events().stream()
+        return log.latest(count, reader, AuditFilter.ALL).events().stream()
                 .map(event -> event.get("detail").getAsString())
                 .toList();
     }
@@ -51,7 +55,7 @@ class AuditLogTest {
         assertTrue(Files.readString(file).matches("[ -~]*\n"), Files.readString(file));
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         assertEquals(List.of(detail), details(5, ROOT));
-        assertTrue(log.latest(1, ROOT)
+        assertTrue(log.latest(1, ROOT, AuditFilter.ALL)
                 .events()
                 .getFirst()
                 .get("time")
@@ -88,7 +92,46 @@ class AuditLogTest {
         add(ROOT, "ann", "second");
 
         assertEquals(List.of("glued", "second"), details(9, ROOT));
-        assertEquals(2, log.latest(9, ROOT).damagedLines());
+        assertEquals(2, log.latest(9, ROOT, AuditFilter.ALL).damagedLines());
         assertEquals(3, Files.readAllLines(file).size());
+    }
+
+    @Test
+    void filterReachesOldFilesAndReportsFurtherEvents() throws IOException {
+        add(ANN, "ann", "first");
+        IntStream.range(0, 30).forEach(i -> add(ROOT, "bob", "other"));
+        add(ROOT, "ann", "second");
+        AuditFilter ofAnn = new AuditFilter(Instant.MIN, Instant.MAX, Set.of("ann"), Set.of("n1"), Set.of("migrate"));
+        AuditLog.Excerpt both = log.latest(2, ROOT, ofAnn);
+        assertEquals(
+                List.of("first", "second"),
+                both.events().stream()
+                        .map(event -> event.get("detail").getAsString())
+                        .toList());
+        assertEquals(
+                List.of(false, true),
+                List.of(both.hasMore(), log.latest(1, ROOT, ofAnn).hasMore()));
+        for (AuditFilter none : List.of(
+                new AuditFilter(Instant.now().plusSeconds(60), Instant.MAX, Set.of(), Set.of(), Set.of()),
+                new AuditFilter(Instant.MIN, Instant.now().minusSeconds(600), Set.of(), Set.of(), Set.of()),
+                new AuditFilter(Instant.MIN, Instant.MAX, Set.of(), Set.of("n2"), Set.of()),
+                new AuditFilter(Instant.MIN, Instant.MAX, Set.of(), Set.of(), Set.of("drain")))) {
+            assertEquals(List.of(), log.latest(9, ROOT, none).events(), none::toString);
+        }
+    }
+
+    @Test
+    void linesAcrossBlocksAreReadWhole() throws IOException {
+        AuditLog large = AuditLog.in(file);
+        Files.write(
+                file,
+                IntStream.range(0, 1000)
+                        .mapToObj(i -> "{\"detail\":\"" + "ü".repeat(i % 200) + i + "\"}")
+                        .toList());
+        assertEquals(
+                Files.readAllLines(file),
+                large.latest(1000, ROOT, AuditFilter.ALL).events().stream()
+                        .map(JsonObject::toString)
+                        .toList());
     }
 }

@@ -21,6 +21,8 @@ import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.input.file.InvalidFileException;
+import org.fulcrum.runtime.input.file.PropertyLines;
 import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
@@ -190,8 +192,8 @@ class ConfigFileTest {
     })
     void invalidValueErrorNamesFileKeyAndValidValues(String key, String value, String expected) throws Exception {
         Path file = file((key.equals("node.name") ? "" : "node.name=n1\n") + key + "=" + value);
-        String message = String.valueOf(
-                assertThrows(ConfigException.class, () -> ConfigFile.read(file)).getMessage());
+        String message = String.valueOf(assertThrows(InvalidFileException.class, () -> ConfigFile.read(file))
+                .getMessage());
         assertTrue(message.startsWith(file + (key.equals("node.name") ? ":1: " : ":2: ") + key + ": "), message);
         assertTrue(message.contains(expected), message);
     }
@@ -216,7 +218,7 @@ class ConfigFileTest {
     @Test
     void missingFileErrorNamesThePath() {
         Path missingFile = directory.resolve("none");
-        String message = String.valueOf(assertThrows(ConfigException.class, () -> ConfigFile.read(missingFile))
+        String message = String.valueOf(assertThrows(InvalidFileException.class, () -> ConfigFile.read(missingFile))
                 .getMessage());
         assertTrue(message.startsWith(missingFile + ": cannot be read"), message);
     }
@@ -288,7 +290,7 @@ class ConfigFileTest {
     void endlessFileIsRefused() {
         assertEquals(
                 "/dev/zero: cannot be read: it has more than 1 MB",
-                assertThrows(ConfigException.class, () -> ConfigFile.read(Path.of("/dev/zero")))
+                assertThrows(InvalidFileException.class, () -> ConfigFile.read(Path.of("/dev/zero")))
                         .getMessage());
     }
 
@@ -331,11 +333,11 @@ class ConfigFileTest {
                             .mapToObj(index -> letters.substring(index, index + 1))
                             .collect(Collectors.joining());
             try {
-                ConfigEntries.parse(Path.of("f"), text)
+                PropertyLines.ofConfiguration(Path.of("f"), text)
                         .all()
                         .forEach(entry ->
-                                assertTrue(ConfigEntries.words(entry.value()).size() <= text.length()));
-            } catch (ConfigException refused) {
+                                assertTrue(PropertyLines.words(entry.value()).size() <= text.length()));
+            } catch (InvalidFileException refused) {
                 assertTrue(String.valueOf(refused.getMessage()).matches("f:\\d+: [^\\n]*"), text);
             }
         }
@@ -344,7 +346,7 @@ class ConfigFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"a", "\\", "\"", "\\\n", "\n"})
     @Timeout(20)
-    void longRepetitionIsReadInBoundedTime(String piece) throws ConfigException {
+    void longRepetitionIsReadInBoundedTime(String piece) throws InvalidFileException {
         String text = "people.admin=" + piece.repeat(400_000);
 
         assertTrue(ConfigFile.parse(Path.of("f"), text)

@@ -23,6 +23,6 @@ public final class CordonVerb extends StandingVerb {
 
     @Override
     protected int run(LocalClient local) throws IOException {
-        return printAvailability(order(local, "cordon", reason));
+        return forEach(nodes(local), node -> printAvailability(node, order(local, node, "cordon", reason)));
     }
 }

@@ -3,12 +3,21 @@ package org.fulcrum.runtime.node.cli.cluster;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.input.Durations;
 import org.fulcrum.runtime.node.cli.job.JobDrainCommand;
+import org.fulcrum.runtime.node.cli.text.CommandException;
+import org.fulcrum.runtime.node.cli.text.DurationConverter;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +38,13 @@ import picocli.CommandLine.Option;
             "leave and why, and tries them again. `fulcrum undrain` ends the drain at any time.",
             "Requires the role operator.",
             "",
-            "Exit status: 0 ordered, or with --wait empty; 1 refused, stuck, or not empty in time.",
+            "Exit status: 0 ordered, or with --wait empty; 1 refused, stuck, or not empty in time;",
+            "3 the same for only some of several nodes.",
             "",
             "Examples:",
             "  fulcrum drain n2 --plan                preview; nothing is moved",
-            "  fulcrum drain n2 --reason 'new memory' --wait --timeout 600",
+            "  fulcrum drain n2 --reason 'new memory' --wait --timeout 10m",
+            "  fulcrum drain 'n[1-8]' --wait",
             "  fulcrum drain n2 --jobs --nohup --wait && ssh n2 poweroff"
         })
 public final class DrainVerb extends StandingVerb {
@@ -51,10 +62,11 @@ public final class DrainVerb extends StandingVerb {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
             description =
-                    "With --wait: max waiting time; 0 means no limit. Without this option, the wait ends when no program has left for 60 s and none is being sent.")
-    private @Nullable Long timeoutSeconds;
+                    "With --wait: max waiting time, such as 600 or 10m; 0 means no limit. Without this option, the wait ends when no program has left for 60 s and none is being sent.")
+    private @Nullable Duration timeout;
 
     @Option(names = "--jobs", description = "Give all jobs new homes, so that the machine can be switched off.")
     private boolean jobs;
@@ -70,38 +82,61 @@ public final class DrainVerb extends StandingVerb {
 
     @Override
     protected int run(LocalClient local) throws IOException {
-        if (jobs) {
-            local.close(); // each request has its own connection, so that the wait survives a restart
-            return drainJobs();
-        }
-        if (nohup || deadline != null) {
+        if (!jobs && (nohup || deadline != null)) {
             return fail(ExitStatus.USAGE, "--deadline and --nohup require --jobs");
         }
-        if (plan) {
-            return plan(local);
+        long deadlineSeconds = deadlineSeconds();
+        Targets nodes = nodes(local);
+        if (plan && nodes.names().size() > 1) {
+            warn("each plan assumes that the other nodes stay open");
         }
-        JsonObject answer = order(local, "drain", reason);
-        return wait && isOk(answer)
-                ? waitFor(local, since(answer.getAsJsonObject("standing")))
-                : printAvailability(answer);
+        if (!plan) {
+            // Otherwise the first node would send its programs to the others.
+            for (String node : nodes.names().subList(1, nodes.names().size())) {
+                order(local, node, "cordon", reason);
+            }
+        }
+        if (jobs) {
+            local.close(); // each request has its own connection, so that the wait survives a restart
+        }
+        Function<String, JobDrainCommand> ofJobs =
+                node -> new JobDrainCommand(this, node, reason, nohup, deadlineSeconds);
+        if (plan) {
+            return forEach(nodes, node -> jobs ? ofJobs.apply(node).printPlan() : plan(local, node));
+        }
+        Map<String, JsonObject> answers = new HashMap<>();
+        for (String node : nodes.names()) {
+            answers.put(node, jobs ? ofJobs.apply(node).order() : order(local, node, "drain", reason));
+        }
+        long startNanos = System.nanoTime();
+        Long timeoutSeconds = timeout == null ? null : wholeSeconds(timeout);
+        return forEach(nodes, node -> {
+            JsonObject answer = Objects.requireNonNull(answers.get(node));
+            if (!wait || !isOk(answer)) {
+                return printAvailability(node, answer);
+            }
+            return jobs
+                    ? ofJobs.apply(node).await(timeoutSeconds, startNanos)
+                    : waitFor(local, node, since(answer.getAsJsonObject("standing")), timeoutSeconds, startNanos);
+        });
     }
 
-    private int drainJobs() throws IOException {
-        Optional<Long> seconds = deadline == null ? Optional.of(0L) : JobDrainCommand.seconds(deadline);
-        if (seconds.isEmpty()) {
-            return fail(ExitStatus.USAGE, "--deadline takes a time such as 90s, 2m or 1h");
-        }
-        JobDrainCommand command = new JobDrainCommand(this, node(), reason, nohup, seconds.get());
-        if (plan) {
-            return command.printPlan();
-        }
-        JsonObject answer = command.order();
-        return wait && isOk(answer) ? command.await(timeoutSeconds) : printAvailability(answer);
+    private long deadlineSeconds() {
+        return deadline == null
+                ? 0
+                : Durations.parseSeconds(deadline)
+                        .map(DrainVerb::wholeSeconds)
+                        .filter(seconds -> seconds > 0 && seconds <= Integer.MAX_VALUE)
+                        .orElseThrow(() -> CommandException.usage("--deadline takes a time such as 90s, 2m or 1h"));
     }
 
-    private int plan(LocalClient local) throws IOException {
+    private static long wholeSeconds(Duration time) {
+        return time.toSeconds() + (time.toNanosPart() > 0 ? 1 : 0);
+    }
+
+    private int plan(LocalClient local, String node) throws IOException {
         JsonObject request = request("drain-plan");
-        request.addProperty("node", node());
+        request.addProperty("node", node);
         JsonObject answer = local.ask(request, Verb::ignoreProgress);
         if (!isOk(answer)) {
             return printRefusal(answer);
@@ -119,9 +154,9 @@ public final class DrainVerb extends StandingVerb {
      * Waits until the node is empty. For up to 15 s after the order, the local node may still report the state before
      * the order. The time of the order, {@code ordered}, shows whether a reported state is new.
      */
-    private int waitFor(LocalClient local, String ordered) throws IOException {
-        long startNanos = System.nanoTime();
-        DrainProgress progress = new DrainProgress(node(), startNanos);
+    private int waitFor(LocalClient local, String node, String ordered, @Nullable Long timeoutSeconds, long startNanos)
+            throws IOException {
+        DrainProgress progress = new DrainProgress(node, System.nanoTime());
         long oldStateUntil = System.nanoTime() + OLD_STATE_MILLIS * 1_000_000;
         boolean orderSeen = false;
         String shownText = "";
@@ -130,22 +165,22 @@ public final class DrainVerb extends StandingVerb {
             if (!isOk(answer)) {
                 return printRefusal(answer);
             }
-            Optional<JsonObject> found = nodeAvailability(answer.getAsJsonObject("snapshot"));
+            Optional<JsonObject> found = nodeAvailability(node, answer.getAsJsonObject("snapshot"));
             if (found.isEmpty()) {
-                return fail(ExitStatus.REFUSED, "node " + node() + " is no longer known in the cluster");
+                return fail(ExitStatus.REFUSED, "node " + node + " is no longer known in the cluster");
             }
             JsonObject standing = found.get();
             String state = Tables.text(standing, "state");
             if (since(standing).equals(ordered)) {
                 if (state.equals("DRAINED")) {
-                    return printDrained(standing);
+                    return printDrained(node, standing);
                 }
                 orderSeen = true;
-                shownText = printRemaining(standing, shownText);
+                shownText = printRemaining(node, standing, shownText);
             } else if (orderSeen || System.nanoTime() - oldStateUntil >= 0) {
                 return fail(
                         ExitStatus.REFUSED,
-                        "another order has replaced the drain: " + node() + " is " + Tables.text(standing, "text"));
+                        "another order has replaced the drain: " + node + " is " + Tables.text(standing, "text"));
             }
             if (timeoutSeconds == null
                     && progress.hasStalled(
@@ -155,12 +190,13 @@ public final class DrainVerb extends StandingVerb {
                 return fail(
                         ExitStatus.REFUSED,
                         "no program has left for " + DrainProgress.STALL_SECONDS + " s; the node keeps trying; "
-                                + remaining(standing));
+                                + remaining(node, standing));
             }
             if (timeoutSeconds != null
                     && timeoutSeconds > 0
                     && TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) >= timeoutSeconds) {
-                return fail(ExitStatus.REFUSED, "not empty after " + timeoutSeconds + " s: " + remaining(standing));
+                return fail(
+                        ExitStatus.REFUSED, "not empty after " + timeoutSeconds + " s: " + remaining(node, standing));
             }
             pause();
         }
@@ -171,27 +207,27 @@ public final class DrainVerb extends StandingVerb {
         return since == null || since.isJsonNull() ? "" : since.getAsString();
     }
 
-    private Optional<JsonObject> nodeAvailability(JsonObject snapshot) {
+    private static Optional<JsonObject> nodeAvailability(String node, JsonObject snapshot) {
         return snapshot.getAsJsonArray("nodes").asList().stream()
                 .map(JsonElement::getAsJsonObject)
-                .filter(n -> Tables.text(n, "name").equals(node()))
+                .filter(n -> Tables.text(n, "name").equals(node))
                 .map(n -> n.getAsJsonObject("standing"))
                 .findFirst();
     }
 
-    private int printDrained(JsonObject standing) {
+    private int printDrained(String node, JsonObject standing) {
         if (json()) {
             print(standing);
         } else {
-            out().println(node() + " is " + Tables.text(standing, "text"));
+            out().println(node + " is " + Tables.text(standing, "text"));
             out().flush();
         }
         return ExitStatus.DONE;
     }
 
     /** Prints how many programs are left, but only if this text differs from the text before. Returns the new text. */
-    private String printRemaining(JsonObject standing, String shownText) {
-        String line = remaining(standing);
+    private String printRemaining(String node, JsonObject standing, String shownText) {
+        String line = remaining(node, standing);
         if (!line.equals(shownText) && !json()) {
             err().println(line);
             err().flush();
@@ -200,8 +236,8 @@ public final class DrainVerb extends StandingVerb {
     }
 
     /** Returns how many programs are left, and one line for each program that could not leave so far. */
-    private String remaining(JsonObject standing) {
-        StringBuilder text = new StringBuilder("programs left on " + node() + ": " + Tables.text(standing, "left"));
+    private static String remaining(String node, JsonObject standing) {
+        StringBuilder text = new StringBuilder("programs left on " + node + ": " + Tables.text(standing, "left"));
         standing.getAsJsonArray("stuck")
                 .forEach(program -> text.append("\n  ").append(PlainText.of(program.getAsString())));
         return text.toString();

@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.node.cli.cluster;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -10,15 +10,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.EventExport;
 import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.node.access.AuditLog;
+import org.fulcrum.runtime.node.cli.select.FilterWords;
+import org.fulcrum.runtime.node.cli.select.NodeNames;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Table;
 import org.fulcrum.runtime.node.cli.text.Tables;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  fulcrum events --since 2h --kind death,loss",
             "  fulcrum events --node n2 --csv > n2.csv",
+            "  fulcrum events --audit --user ann --since today --csv",
             "  fulcrum events --audit --last 1000 --json | jq '.[] | select(.result == \"denied\")'"
         })
 public final class EventsVerb extends Verb {
@@ -69,20 +71,27 @@ public final class EventsVerb extends Verb {
             names = "--kind",
             paramLabel = "KIND",
             split = ",",
-            description = "Only these kinds: move, death, loss, node, drain, policy, site.")
-    private List<ClusterEvent.Kind> kinds = new ArrayList<>();
+            description =
+                    "Only these kinds: move, death, loss, node, drain, policy, site. With --audit, also actions such as cordon.")
+    private List<String> kinds = new ArrayList<>();
 
     @Option(
             names = "--node",
-            paramLabel = "NODE",
+            paramLabel = "NODES",
+            description = "Only events about these nodes or their programs, as in n1,n3 or n[1-8].")
+    private List<String> nodeLists = new ArrayList<>();
+
+    @Option(
+            names = {"-u", "--user"},
+            paramLabel = "NAME",
             split = ",",
-            description = "Only events about these nodes or their programs, in any letter case.")
-    private List<String> nodeNames = new ArrayList<>();
+            description = "Only events that these users have ordered, or that concern their programs.")
+    private List<String> users = new ArrayList<>();
 
     @Option(
             names = {"-n", "--last"},
             paramLabel = "N",
-            description = "Only the last N events; with --audit at most 1000, and 50 by default.")
+            description = "Only the last N events; with --audit at most 1000, and 50 by default without a filter.")
     private @Nullable Integer last;
 
     @Option(names = "--csv", description = "Print CSV for spreadsheets.")
@@ -99,23 +108,62 @@ public final class EventsVerb extends Verb {
         if (last != null && last < 1) {
             return fail(ExitStatus.USAGE, "--last must be a positive number");
         }
+        if (!since.isBefore(until)) {
+            return fail(ExitStatus.USAGE, "--since must be earlier than --until");
+        }
         return audit ? showAuditLog(node) : showEvents(node);
     }
 
     private int showAuditLog(LocalClient node) throws IOException {
-        if (csv
-                || !since.equals(Instant.EPOCH)
+        boolean hasFilter = !since.equals(Instant.EPOCH)
                 || !until.equals(Instant.MAX)
-                || !nodeNames.isEmpty()
-                || !kinds.isEmpty()) {
-            return fail(ExitStatus.USAGE, "--audit works only with --last and --json");
-        }
+                || !nodeLists.isEmpty()
+                || !kinds.isEmpty()
+                || !users.isEmpty();
+        NodeNames known = NodeNames.of(node);
+        List<String> nodes = known.resolveAll(nodeLists).names();
         JsonObject request = request("events");
-        request.addProperty("last", Objects.requireNonNullElse(last, DEFAULT_AUDIT_LINES));
-        return show(node, request, "events", EventsVerb::auditLines);
+        request.addProperty(
+                "last", Objects.requireNonNullElse(last, hasFilter ? AuditLog.MAX_EVENTS : DEFAULT_AUDIT_LINES));
+        request.addProperty("since", since.toString());
+        request.addProperty("until", until.toString());
+        request.add("users", ApiJson.write(users));
+        request.add(
+                "nodes",
+                ApiJson.write(nodes.stream()
+                        .map(name -> name.toLowerCase(Locale.ROOT))
+                        .toList()));
+        request.add("actions", ApiJson.write(AuditTable.actionsOf(kinds)));
+        JsonObject answer = require(node, request);
+        List<JsonObject> events = Tables.objects(answer, "events");
+        if (json()) {
+            print(answer.get("events"));
+        } else if (csv) {
+            out().print(AuditTable.csv(events));
+        } else {
+            AuditTable.lines(events).forEach(out()::println);
+        }
+        out().flush();
+        printWarnings(answer);
+        known.describeUnknown(nodes).ifPresent(this::warn);
+        if (hasFilter && !answer.has("hasMore")) {
+            return fail(
+                    ExitStatus.REFUSED,
+                    "the node has ignored the filters, because its runtime is older than this command");
+        }
+        if (last == null && (hasFilter || csv) && new JsonPrimitive(true).equals(answer.get("hasMore"))) {
+            warn("only the last " + events.size() + " lines are shown; --until shows older ones");
+        }
+        return ExitStatus.DONE;
     }
 
     private int showEvents(LocalClient node) throws IOException {
+        Predicate<String> isWantedKind = FilterWords.anyOf(
+                kinds,
+                Stream.of(ClusterEvent.Kind.values())
+                        .map(ClusterEvent.Kind::word)
+                        .toList(),
+                "kind");
         JsonObject request = request("console");
         request.addProperty("call", "events");
         request.addProperty("since", since.toString());
@@ -124,8 +172,20 @@ public final class EventsVerb extends Verb {
             return printRefusal(answer);
         }
         EventList list = ApiJson.read(answer.get("value"), EventList.class);
-        List<ClusterEvent> matching =
-                list.events().stream().filter(this::matches).toList();
+        NodeNames known = nodeLists.isEmpty() ? new NodeNames() : NodeNames.of(node);
+        // A node that has left the cluster is known by its events.
+        list.events().stream()
+                .flatMap(EventsVerb::nodesOf)
+                .filter(name -> !name.isEmpty())
+                .forEach(name -> known.add(name, ""));
+        List<String> nodes = known.resolveAll(nodeLists).names();
+        Set<String> wantedNodes = Set.copyOf(nodes);
+        List<ClusterEvent> matching = list.events().stream()
+                .filter(event -> isWantedKind.test(event.kind().word())
+                        && event.time().toInstant().isBefore(until))
+                .filter(event -> nodes.isEmpty() || nodesOf(event).anyMatch(wantedNodes::contains))
+                .filter(event -> users.isEmpty() || usersOf(event).anyMatch(users::contains))
+                .toList();
         List<ClusterEvent> events =
                 matching.subList(last == null ? 0 : Math.max(0, matching.size() - last), matching.size());
         if (csv || json()) {
@@ -134,7 +194,7 @@ public final class EventsVerb extends Verb {
             eventLines(events).forEach(out()::println);
         }
         out().flush();
-        warnOfUnknownNodes(node, list.events());
+        known.describeUnknown(nodes).ifPresent(this::warn);
         if (!list.silentNodes().isEmpty()) {
             err().println("fulcrum: events may be missing, because these nodes did not answer: "
                     + PlainText.of(String.join(", ", list.silentNodes())));
@@ -146,32 +206,14 @@ public final class EventsVerb extends Verb {
         return ExitStatus.DONE;
     }
 
-    /** A node that has left the cluster is known by its events. */
-    private void warnOfUnknownNodes(LocalClient node, List<ClusterEvent> events) throws IOException {
-        Set<String> unknown = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        unknown.addAll(nodeNames);
-        events.stream().flatMap(EventsVerb::nodesOf).forEach(unknown::remove);
-        if (!unknown.isEmpty()) {
-            JsonObject answer = node.ask(request("snapshot"), Verb::ignoreProgress);
-            if (isOk(answer)) {
-                answer.getAsJsonObject("snapshot")
-                        .getAsJsonArray("nodes")
-                        .forEach(known -> unknown.remove(Tables.text(known.getAsJsonObject(), "name")));
-            }
-        }
-        unknown.forEach(
-                name -> err().println("fulcrum: no node is called " + PlainText.of(name) + "; see `fulcrum nodes`"));
-    }
-
     private static Stream<String> nodesOf(ClusterEvent event) {
         return Stream.concat(Stream.of(event.node(), event.to()), event.process().map(ProcessKey::home).stream());
     }
 
-    private boolean matches(ClusterEvent event) {
-        return (kinds.isEmpty() || kinds.contains(event.kind()))
-                && event.time().toInstant().isBefore(until)
-                && (nodeNames.isEmpty()
-                        || nodesOf(event).anyMatch(name -> nodeNames.stream().anyMatch(name::equalsIgnoreCase)));
+    /** The caller of an order is stored as {@code NAME@NODE}. */
+    private static Stream<String> usersOf(ClusterEvent event) {
+        return Stream.of(event.user(), event.askedBy().replaceFirst("@[^@]*$", ""))
+                .filter(name -> !name.isEmpty());
     }
 
     private static List<String> eventLines(List<ClusterEvent> events) {
@@ -187,27 +229,6 @@ public final class EventsVerb extends Verb {
                     event.askedBy(),
                     event.result().word(),
                     event.reason().isEmpty() ? event.detail() : event.detail() + "; reason: " + event.reason());
-        }
-        return table.lines();
-    }
-
-    private static List<String> auditLines(JsonElement events) {
-        Table table = new Table("TIME", "CALLER", "ROLE", "ACTION", "OBJECT", "OWNER", "RESULT", "DETAIL");
-        for (JsonElement element : events.getAsJsonArray()) {
-            JsonObject event = element.getAsJsonObject();
-            UnaryOperator<String> field = name -> event.has(name) ? Tables.text(event, name) : "";
-            table.row(
-                    field.apply("time").replaceFirst("\\.[0-9]+", ""),
-                    field.apply("caller") + "@" + field.apply("origin"),
-                    field.apply("role"),
-                    field.apply("action"),
-                    field.apply(field.apply("process").isEmpty() ? "node" : "process"),
-                    field.apply("owner"),
-                    field.apply("result"),
-                    Stream.of("detail", "message")
-                            .map(field)
-                            .filter(text -> !text.isEmpty())
-                            .collect(Collectors.joining(": ")));
         }
         return table.lines();
     }

@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,18 +18,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.runtime.core.balance.InvalidLineException;
-import org.fulcrum.runtime.core.balance.PolicyText;
+import org.fulcrum.runtime.core.balance.ParameterLines;
+import org.fulcrum.runtime.input.InvalidLineException;
+import org.fulcrum.runtime.input.NearestWord;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Table;
-import org.fulcrum.runtime.platform.TextFile;
+import org.fulcrum.runtime.node.cli.text.Terminal;
 import org.fulcrum.runtime.sim.Experiment;
 import org.fulcrum.runtime.sim.Outcome;
 import org.fulcrum.runtime.sim.Recording;
 import org.fulcrum.runtime.sim.Replay;
+import org.fulcrum.runtime.sim.RunObserver;
 import org.fulcrum.runtime.sim.ScenarioFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -104,11 +108,32 @@ public final class SimulateVerb implements Callable<Integer> {
     @Option(names = "--time", description = "Show the time per decision on this machine.")
     private boolean time;
 
+    /** The file that is being read, for errors. */
+    private String source = "";
+
     @Override
     public Integer call() throws IOException {
+        try {
+            return simulate();
+        } catch (InvalidLineException wrong) {
+            return usage(wrong.messageIn(source));
+        } catch (NoSuchFileException missing) {
+            return usage("there is no file " + missing.getFile());
+        } catch (IOException unreadable) {
+            Object file = unreadable instanceof FileSystemException named ? named.getFile() : source;
+            throw new IOException(file + ": cannot be read: " + TextFile.cause(unreadable), unreadable);
+        }
+    }
+
+    private int simulate() throws IOException, InvalidLineException {
+        policy = policy.toLowerCase(Locale.ROOT);
         if (!policy.equals(ALL) && !Experiment.POLICIES.contains(policy)) {
-            return usage("no policy is named '" + policy + "'; use one of " + String.join(", ", Experiment.POLICIES)
-                    + ", " + ALL);
+            return usage("no policy is named '" + policy + "'; "
+                    + NearestWord.advice(
+                            Stream.concat(Experiment.POLICIES.stream(), Stream.of(ALL))
+                                    .toList(),
+                            policy,
+                            "policies"));
         }
         if (recorded.isEmpty() == scenario.isEmpty()) {
             return usage("give either a SCENARIO or --recorded");
@@ -124,36 +149,42 @@ public final class SimulateVerb implements Callable<Integer> {
         }
         Optional<String> text = text();
         if (text.isEmpty()) {
-            return usage("'" + scenario + "' is neither a file nor a built-in scenario; built-in scenarios: "
-                    + String.join(", ", Experiment.BUILT_IN) + ", " + Experiment.RANDOM);
+            return usage("'" + scenario + "' is neither a file nor a built-in scenario; "
+                    + NearestWord.advice(
+                            Stream.concat(Experiment.BUILT_IN.stream(), Stream.of(Experiment.RANDOM))
+                                    .toList(),
+                            scenario,
+                            "scenarios"));
         }
         return read(text.get());
     }
 
     private Optional<String> text() throws IOException {
+        source = scenario;
         Path file = Path.of(scenario);
-        return Files.isRegularFile(file) ? Optional.of(TextFile.read(file)) : Experiment.builtIn(scenario);
+        return Files.exists(file) && !Files.isDirectory(file)
+                ? Optional.of(TextFile.read(file))
+                : Experiment.builtIn(scenario);
     }
 
-    private int read(String text) throws IOException {
-        String source = scenario;
-        try {
-            ScenarioFile file = ScenarioFile.parse(text);
-            if (parameters != null) {
-                source = parameters.toString();
-                file = file.with(PolicyText.parse(TextFile.read(parameters)));
-            }
-            ScenarioFile parsed = file;
-            return Experiment.hasVariable(file)
-                    ? rows(file)
-                    : outcomes(name -> Experiment.run(parsed, name, seed, stopwatch()), List.of());
-        } catch (InvalidLineException wrong) {
-            return usage(source + ", " + wrong.getMessage());
+    private int read(String text) throws IOException, InvalidLineException {
+        ScenarioFile written = ScenarioFile.parse(text);
+        ScenarioFile file = parameters == null ? written : written.with(balance());
+        if (Experiment.hasVariable(file)) {
+            return rows(file);
         }
+        RunObserver progress = progress(policies().size());
+        return outcomes(name -> Experiment.run(file, name, seed, progress), List.of());
+    }
+
+    private org.fulcrum.runtime.core.balance.Parameters balance() throws IOException, InvalidLineException {
+        source = String.valueOf(parameters);
+        return ParameterLines.parse(parameters == null ? "" : TextFile.read(parameters));
     }
 
     private int rows(ScenarioFile file) {
-        Experiment.Rows all = Experiment.rows(file, seed);
+        Experiment.Rows all = Experiment.rows(file, seed, progress(2 * file.variantCount()));
+        List<String> notes = new ArrayList<>();
         JsonArray rows = new JsonArray();
         Table table = new Table(
                 ">" + all.variable(), ">without migration", ">with migration", ">optimal", ">of optimal", ">moves");
@@ -164,6 +195,11 @@ public final class SimulateVerb implements Callable<Integer> {
             one.addProperty("withoutMigration", rounded(row.withoutMigration()));
             one.addProperty("optimal", rounded(row.optimal()));
             one.addProperty("moves", row.moves());
+            one.addProperty("unfinished", row.unfinished());
+            if (row.unfinished() > 0) {
+                notes.add(all.variable() + " " + row.value() + ": jobs that have not ended: " + row.unfinished()
+                        + "; the times are lower bounds");
+            }
             rows.add(one);
             table.row(
                     row.value(),
@@ -173,21 +209,24 @@ public final class SimulateVerb implements Callable<Integer> {
                     String.format(Locale.ROOT, "%+.2f %%", 100 * (row.withMigration() / row.optimal() - 1)),
                     Integer.toString(row.moves()));
         }
-        return printResult("rows", rows, table.lines());
+        return printResult(
+                "rows",
+                rows,
+                Stream.concat(table.lines().stream(), notes.stream()).toList());
     }
 
     /** Replays recorded files. Reports damaged parts and skips them. */
-    private int replay() throws IOException {
+    private int replay() throws IOException, InvalidLineException {
         try {
+            source = recorded.getFirst().toString();
             Recording recording = Recording.read(recorded);
             recording.errors().forEach(d -> warn(d.describe()));
             Replay replay = Replay.of(recording);
-            org.fulcrum.runtime.core.balance.Parameters balance = parameters == null
-                    ? org.fulcrum.runtime.core.balance.Parameters.DEFAULT
-                    : PolicyText.parse(TextFile.read(parameters));
+            var balance = balance();
+            RunObserver progress = progress(policies().size());
             scenario = recorded.getFirst().toString();
             return outcomes(
-                    name -> Experiment.runReplay(replay, name, balance, seed, stopwatch()),
+                    name -> Experiment.runReplay(replay, name, balance, seed, progress),
                     List.of(String.format(
                             Locale.ROOT,
                             "%d nodes, %d of them recorded; %d processes in %.0f s; %d decisions, %d carried out",
@@ -197,17 +236,13 @@ public final class SimulateVerb implements Callable<Integer> {
                             replay.seconds(),
                             replay.decisions(),
                             replay.carriedOut())));
-        } catch (InvalidLineException wrong) {
-            return usage(parameters + ", " + wrong.getMessage());
-        } catch (NoSuchFileException missing) {
-            return usage("there is no file " + missing.getMessage());
         } catch (IllegalArgumentException nothing) {
             return usage(String.valueOf(nothing.getMessage()));
         }
     }
 
-    private LongSupplier stopwatch() {
-        return time ? System::nanoTime : () -> 0;
+    private RunObserver progress(int allRuns) {
+        return new SimulationProgress(line().getErr(), Terminal.isErrorTerminal(), System::nanoTime, time, allRuns);
     }
 
     private int outcomes(Function<String, Outcome> run, List<String> first) {
@@ -273,7 +308,9 @@ public final class SimulateVerb implements Callable<Integer> {
         return one;
     }
 
-    private int runRandom() {
+    private int runRandom() throws IOException, InvalidLineException {
+        var balance = balance();
+        RunObserver progress = progress(policies().size() * runs);
         JsonArray all = new JsonArray();
         Table table = new Table(
                 "policy",
@@ -285,7 +322,7 @@ public final class SimulateVerb implements Callable<Integer> {
                 ">worst job",
                 ">moves per process");
         for (String name : policies()) {
-            Experiment.PolicySummary c = Experiment.summarize(name, seed, runs);
+            Experiment.PolicySummary c = Experiment.summarize(name, seed, runs, balance, progress);
             JsonObject one = new JsonObject();
             one.addProperty("policy", name);
             one.addProperty("runs", c.runs());
@@ -333,7 +370,7 @@ public final class SimulateVerb implements Callable<Integer> {
     }
 
     private void warn(String message) {
-        line().getErr().println("fulcrum: " + message);
+        line().getErr().println("fulcrum: " + PlainText.of(message));
         line().getErr().flush();
     }
 

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.node.cli.select.NodeNames;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
@@ -68,8 +69,8 @@ public final class SiteVerb extends Verb {
     @Option(names = "--wait", description = "Wait until the last process has returned home.")
     private boolean wait;
 
-    @Option(names = "--node", paramLabel = "NODE", split = ",", description = "For partners: change only these nodes.")
-    private List<String> nodes = new ArrayList<>();
+    @Option(names = "--node", paramLabel = "NODES", description = "For partners: change only these nodes.")
+    private List<String> nodeLists = new ArrayList<>();
 
     @Option(
             names = "--public",
@@ -85,7 +86,7 @@ public final class SiteVerb extends Verb {
         if (action == Action.partners) {
             return orderPartners(node);
         }
-        if (site.isEmpty() || reset || acceptsAll != null || !nodes.isEmpty()) {
+        if (site.isEmpty() || reset || acceptsAll != null || !nodeLists.isEmpty()) {
             return fail(ExitStatus.USAGE, action + " needs a site, and takes no --node, --public or --reset");
         }
         JsonObject request = request("site");
@@ -113,6 +114,7 @@ public final class SiteVerb extends Verb {
                     ExitStatus.USAGE,
                     "partners needs a list of sites, none or --public; or else only --reset. It takes no --wait");
         }
+        List<String> nodes = NodeNames.of(node).resolveAll(nodeLists).names();
         Map<String, String> changes = new LinkedHashMap<>();
         if (reset || !site.isEmpty()) {
             changes.putAll(NodePartners.changes(NodePartners.PARTNERS, reset ? NodePartners.CONFIGURED : site, nodes));

@@ -2,23 +2,29 @@ package org.fulcrum.runtime.node.cli.cluster;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.List;
+import org.fulcrum.runtime.node.cli.select.NodeNames;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Parameters;
 
 /** The common part of the verbs that change whether a node accepts processes. */
 abstract class StandingVerb extends Verb {
-    @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
-    private String node = "";
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "NODES",
+            description = "Names or addresses of the nodes, also as n1,n3 or n[1-8].")
+    private List<String> lists = List.of();
 
-    final String node() {
-        return node;
+    final Targets nodes(LocalClient local) throws IOException {
+        return NodeNames.of(local).resolveAll(lists);
     }
 
     /** Sends the order to the local node and returns the answer. */
-    final JsonObject order(LocalClient local, String order, String reason) throws IOException {
+    static JsonObject order(LocalClient local, String node, String order, String reason) throws IOException {
         JsonObject request = request("standing");
         request.addProperty("node", node);
         request.addProperty("order", order);
@@ -27,7 +33,7 @@ abstract class StandingVerb extends Verb {
     }
 
     /** Prints the final answer and returns the exit status. */
-    final int printAvailability(JsonObject answer) {
+    final int printAvailability(String node, JsonObject answer) {
         if (!isOk(answer)) {
             return printRefusal(answer);
         }

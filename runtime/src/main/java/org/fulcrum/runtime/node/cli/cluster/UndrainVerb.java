@@ -19,6 +19,6 @@ import picocli.CommandLine.Command;
 public final class UndrainVerb extends StandingVerb {
     @Override
     protected int run(LocalClient local) throws IOException {
-        return printAvailability(order(local, "open", ""));
+        return forEach(nodes(local), node -> printAvailability(node, order(local, node, "open", "")));
     }
 }

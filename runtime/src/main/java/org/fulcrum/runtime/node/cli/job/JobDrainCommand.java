@@ -4,12 +4,8 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
@@ -29,17 +25,6 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
     private static final long LONG_MOVE_MILLIS = 10_000;
 
     private static final int MAX_WARNINGS = 20;
-
-    /**
-     * Returns the seconds of a time such as {@code 90}, {@code 90s}, {@code 2m} or {@code 1h}; empty for other texts.
-     */
-    public static Optional<Long> seconds(String text) {
-        Matcher time = Pattern.compile("([1-9][0-9]{0,4})([smh]?)").matcher(text);
-        return time.matches()
-                ? Optional.of(Long.parseLong(time.group(1))
-                        * Map.of("m", 60, "h", 3600).getOrDefault(time.group(2), 1))
-                : Optional.empty();
-    }
 
     /** Orders the drain, and returns the answer of the node. */
     public JsonObject order() throws IOException {
@@ -69,12 +54,12 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
      * Waits until no job would notice a switch-off, and returns the exit status.
      *
      * @param timeoutSeconds replaces the deadline as the limit of the wait; 0 means no limit
+     * @param startNanos time of the order
      */
-    public int await(@Nullable Long timeoutSeconds) throws IOException {
+    public int await(@Nullable Long timeoutSeconds, long startNanos) throws IOException {
         long limitSeconds = timeoutSeconds == null ? deadlineSeconds : timeoutSeconds;
-        long startNanos = System.nanoTime();
-        long progressNanos = startNanos;
-        long answerNanos = startNanos;
+        long progressNanos = System.nanoTime();
+        long answerNanos = progressNanos;
         int fewest = Integer.MAX_VALUE;
         while (true) {
             JsonObject answer = ask("job-drain-state");
@@ -111,7 +96,7 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
     private boolean isSendingGuest() throws IOException {
         JsonObject answer = ask("snapshot");
         return Verb.isOk(answer)
-                && JobTables.objects(answer.getAsJsonObject("snapshot"), "activities").stream()
+                && Tables.objects(answer.getAsJsonObject("snapshot"), "activities").stream()
                         .anyMatch(move -> Tables.text(move, "from").equals(node)
                                 && move.get("result").isJsonNull()
                                 && Tables.longValue(move, "bytesTotal") > 0);

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.cli.job;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.node.cli.table.Column;
 import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.Table;
 import org.fulcrum.runtime.node.cli.text.Tables;
@@ -19,30 +19,51 @@ import org.fulcrum.runtime.node.jobs.JobRow;
 
 /** Formats jobs for people. Does no I/O. */
 final class JobTables {
+    /** All columns of {@code fulcrum jobs}. */
+    static final List<Column> COLUMNS = List.of(
+            Column.of("JOB,id,jobid", "id"),
+            Column.of(
+                    "NAME",
+                    job -> Optional.of(title(job))
+                            .filter(title -> !title.isEmpty())
+                            .orElse("-")),
+            Column.of("STATE", "state"),
+            Column.of("STATUS", JobTables::status)
+                    .sortedBy(job -> job.get("status").isJsonNull() ? -1 : Tables.doubleValue(job, "status")),
+            Column.of("HOME,node", "home"),
+            Column.ofCount("PID", "pid").optional(),
+            Column.of("USER", "user"),
+            Column.of("PROCESSES", job -> Integer.toString(processCount(job))).sortedBy(JobTables::processCount),
+            Column.of("STARTED,start", "started").optional(),
+            Column.of("ENDED,end", "ended").optional(),
+            Column.of("COMMAND,cmd", "command"));
+
     private JobTables() {}
 
-    static List<String> jobs(List<JsonObject> jobs) {
-        Table table = new Table("JOB", "NAME", "STATE", ">STATUS", "HOME", "USER", ">PROCESSES", "COMMAND");
+    private static String status(JsonObject job) {
+        if (!Tables.text(job, "state").equals(JobRow.ENDED)) {
+            return "-";
+        }
+        return job.get("status").isJsonNull() ? "unknown" : Tables.text(job, "status");
+    }
+
+    private static int processCount(JsonObject job) {
+        return job.getAsJsonArray("processes").size();
+    }
+
+    /** Returns the lines below the table of jobs. */
+    static List<String> notes(List<JsonObject> jobs) {
         List<String> notes = new ArrayList<>();
         for (JsonObject job : jobs) {
             String id = Tables.text(job, "id");
-            String state = Tables.text(job, "state");
-            String name = title(job);
-            boolean hasEnded = state.equals(JobRow.ENDED);
-            String status = !hasEnded ? "-" : job.get("status").isJsonNull() ? "unknown" : Tables.text(job, "status");
-            table.row(
-                    id,
-                    name.isEmpty() ? "-" : name,
-                    state,
-                    status,
-                    Tables.text(job, "home"),
-                    Tables.text(job, "user"),
-                    String.valueOf(job.getAsJsonArray("processes").size()),
-                    Tables.text(job, "command"));
+            boolean hasEnded = Tables.text(job, "state").equals(JobRow.ENDED);
             if (!hasEnded && !Tables.text(job, "detail").isEmpty()) {
                 notes.add(id + ": " + Tables.text(job, "detail"));
             }
-            Optional.ofNullable(row(job).slurm())
+            Optional.of(job)
+                    .filter(JobTables::isOfSlurm)
+                    .map(JobTables::row)
+                    .map(JobRow::slurm)
                     .map(JobRow.Slurm::away)
                     .filter(away -> away.maxBytes() > 0)
                     .ifPresent(away -> notes.add(id + ": on hosts, it has used " + Math.round(away.cpuSeconds())
@@ -53,7 +74,7 @@ final class JobTables {
                                 id + ": its scratch files are in " + path + " on " + Tables.text(job, "home")));
             }
         }
-        return Stream.concat(table.lines().stream(), notes.stream()).toList();
+        return notes;
     }
 
     private static JobRow row(JsonObject job) {
@@ -61,7 +82,11 @@ final class JobTables {
     }
 
     private static String title(JsonObject job) {
-        return PlainText.of(row(job).title());
+        return PlainText.of(isOfSlurm(job) ? row(job).title() : job.get("name").getAsString());
+    }
+
+    private static boolean isOfSlurm(JsonObject job) {
+        return job.get("slurm") instanceof JsonObject;
     }
 
     /** Returns one line per job, and below that line its processes. Children are indented below their parents. */
@@ -74,7 +99,7 @@ final class JobTables {
                     Tables.text(job, "user"),
                     Tables.text(job, "state"),
                     title(job).isEmpty() ? Tables.text(job, "command") : title(job));
-            List<JsonObject> processes = objects(job, "processes");
+            List<JsonObject> processes = Tables.objects(job, "processes");
             Set<Long> pids = processes.stream()
                     .map(process -> Tables.longValue(process, "pid"))
                     .collect(Collectors.toSet());
@@ -98,35 +123,29 @@ final class JobTables {
     static List<String> plan(JsonObject plan) {
         Table table = new Table("JOB/GUEST", "TO", ">MEMORY", "COMMAND");
         List<String> notes = new ArrayList<>();
-        for (JsonObject job : objects(plan, "jobs")) {
+        for (JsonObject job : Tables.objects(plan, "jobs")) {
             table.row(
                     Tables.text(job, "id"),
                     job.get("to").isJsonNull() ? "(stays)" : Tables.text(job, "to"),
                     Amount.bytes(Tables.longValue(job, "bytes")),
                     Tables.text(job, "command"));
-            objects(job, "reasons")
+            Tables.objects(job, "reasons")
                     .forEach(reason -> notes.add("job " + Tables.text(job, "id") + ": "
                             + Tables.text(reason, "severity").toLowerCase(Locale.ROOT) + ": "
                             + Tables.text(reason, "text")));
         }
-        for (JsonObject guest : objects(plan, "departures")) {
+        for (JsonObject guest : Tables.objects(plan, "departures")) {
             table.row(
                     Tables.text(guest, "process"),
                     Tables.text(guest, "to"),
                     Amount.bytes(Tables.longValue(guest, "bytes")),
                     Tables.text(guest, "command"));
         }
-        objects(plan, "staying")
+        Tables.objects(plan, "staying")
                 .forEach(guest -> notes.add(
                         "guest " + Tables.text(guest, "process") + " stays: " + Tables.text(guest, "reason")));
         notes.addAll(texts(plan, "needs"));
         return Stream.concat(table.lines().stream(), notes.stream()).toList();
-    }
-
-    static List<JsonObject> objects(JsonObject json, String name) {
-        return json.getAsJsonArray(name).asList().stream()
-                .map(JsonElement::getAsJsonObject)
-                .toList();
     }
 
     static List<String> texts(JsonObject json, String name) {

@@ -1,15 +1,24 @@
 package org.fulcrum.runtime.node.cli.job;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.function.BiPredicate;
-import java.util.function.Function;
+import java.util.Set;
+import org.fulcrum.runtime.node.cli.select.JobFilter;
+import org.fulcrum.runtime.node.cli.select.ProcessFilter;
+import org.fulcrum.runtime.node.cli.table.ListingVerb;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "jobs",
@@ -17,51 +26,60 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "A job is a program from `fulcrum run`, `mpirun` or `adopt`, with all its descendants.",
+            "Your own jobs come first. -o also knows the columns pid, started and ended.",
             "",
             "Examples:",
             "  fulcrum jobs",
+            "  fulcrum jobs --me --state running -o job,name --no-headers",
             "  fulcrum jobs --json | jq -r '.[] | select(.state == \"running\") | .id'"
         })
-public final class JobsVerb extends Verb {
+public final class JobsVerb extends ListingVerb {
+    @Parameters(
+            paramLabel = "JOB",
+            arity = "0..*",
+            description = "Show only these jobs: ids, slurm/ID, or their processes.")
+    private List<String> words = new ArrayList<>();
+
+    @Mixin
+    private JobFilter filter = new JobFilter();
+
     @Override
     protected int run(LocalClient node) throws IOException {
-        return printJobs(this, node, (_, _) -> true, JobTables::jobs);
+        JsonObject answer = require(node, request("jobs"));
+        Set<JsonElement> named = new HashSet<>();
+        for (String word : JobFilter.named(node, words).names()) {
+            JsonObject request = request("jobs");
+            request.addProperty("job", word);
+            Tables.objects(require(node, request), "jobs").forEach(job -> named.add(job.get("id")));
+        }
+        List<JsonObject> jobs = filter.jobs(this, node, answer).stream()
+                .filter(job -> words.isEmpty() || named.contains(job.get("id")))
+                .toList();
+        printRows(JobTables.COLUMNS, jobs, JobFilter.isOwn(answer), JobTables.notes(jobs));
+        JobFilter.warnOfSilentNodes(this, answer);
+        if (jobs.isEmpty() && filter.isSet() && !json()) {
+            warn("no job fits the filters");
+        }
+        return jobs.isEmpty() && !words.isEmpty() ? fail(ExitStatus.REFUSED, "no such job") : ExitStatus.DONE;
     }
 
     /** Prints the output of {@code ps --tree}: the living jobs that use the local node, or all living jobs. */
-    public static int printTree(Verb verb, LocalClient node, boolean all) throws IOException {
-        return printJobs(
-                verb, node, (job, self) -> job.get("ended").isJsonNull() && (all || uses(job, self)), JobTables::tree);
-    }
-
-    private static boolean uses(JsonObject job, String node) {
-        return Tables.text(job, "home").equals(node)
-                || JobTables.objects(job, "processes").stream()
-                        .anyMatch(process -> Tables.text(process, "node").equals(node));
-    }
-
-    private static int printJobs(
-            Verb verb,
-            LocalClient node,
-            BiPredicate<JsonObject, String> isShownOn,
-            Function<List<JsonObject>, List<String>> format)
-            throws IOException {
-        JsonObject answer = node.ask(request("jobs"), Verb::ignoreProgress);
-        if (!isOk(answer)) {
-            return verb.printRefusal(answer);
-        }
-        answer.getAsJsonArray("jobs")
-                .asList()
-                .removeIf(job -> !isShownOn.test(job.getAsJsonObject(), Tables.text(answer, "self")));
+    public static int printTree(Verb verb, LocalClient node, ProcessFilter filter) throws IOException {
+        JsonObject answer = verb.require(node, request("jobs"));
+        List<JsonObject> jobs = filter.jobs(verb, node, answer).stream()
+                .filter(job -> job.get("ended").isJsonNull()
+                        && (filter.searchesAllNodes() || JobFilter.usesNode(job, Tables.text(answer, "self")::equals)))
+                .sorted(Comparator.comparing(JobFilter.isOwn(answer).negate()::test))
+                .toList();
         if (verb.json()) {
-            verb.print(answer.get("jobs"));
+            JsonArray array = new JsonArray();
+            jobs.forEach(array::add);
+            verb.print(array);
         } else {
-            format.apply(JobTables.objects(answer, "jobs")).forEach(verb.out()::println);
+            JobTables.tree(jobs).forEach(verb.out()::println);
             verb.out().flush();
-            JobTables.texts(answer, "silent")
-                    .forEach(name -> verb.err().println(name + " does not answer, so its jobs may be missing"));
-            verb.err().flush();
         }
+        JobFilter.warnOfSilentNodes(verb, answer);
         return ExitStatus.DONE;
     }
 }

@@ -1,19 +1,30 @@
 package org.fulcrum.runtime.node.cli.job;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
+
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Stack;
+import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "kill",
+        preprocessor = KillVerb.SignalWord.class,
         description = "Sends a signal to all processes of a job, on any node of this site.",
         footer = {
             "",
@@ -22,7 +33,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  fulcrum kill j-k3v9x2mqa7fd",
             "  fulcrum kill -USR1 j-k3v9x2mqa7fd",
-            "  fulcrum kill -9 n2:4711"
+            "  fulcrum kill -9 n2:4711",
+            "  fulcrum kill --user ann --name 'sweep*'"
         })
 public final class KillVerb extends Verb {
     /** The names of the signals 1 to 31 (signal(7)). */
@@ -32,23 +44,53 @@ public final class KillVerb extends Verb {
                     .split(" "));
 
     @Parameters(
-            arity = "1..*",
+            arity = "0..*",
             hideParamSyntax = true,
-            paramLabel = "[-SIGNAL] JOB",
+            paramLabel = "[-SIGNAL] JOB...",
             description =
-                    "Name or number of the signal (default: TERM); then the id of the job, or one of its processes.")
+                    "Name or number of the signal (default: TERM); then the jobs, by their ids or by one of their processes.")
     private List<String> words = List.of();
+
+    @Mixin
+    private JobFilter filter = new JobFilter();
+
+    private OptionalInt signal = OptionalInt.empty();
+
+    /** Takes the signal out of the words. The parser would take -usr1 for the option -u, and -hup for -h. */
+    static final class SignalWord implements CommandLine.IParameterPreprocessor {
+        @Override
+        @SuppressWarnings("JdkObsolete") // picocli passes a Stack
+        public boolean preprocess(
+                Stack<String> words, CommandSpec verb, @Nullable ArgSpec none, Map<String, Object> info) {
+            words.reversed().stream()
+                    .filter(word -> signal(word).isPresent())
+                    .findFirst()
+                    .ifPresent(word -> {
+                        ((KillVerb) verb.userObject()).signal = signal(word);
+                        words.remove(words.lastIndexOf(word));
+                    });
+            return false;
+        }
+    }
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        OptionalInt signal = signal(words.size() == 1 ? "-TERM" : words.getFirst());
-        if (signal.isEmpty() || words.size() > 2) {
+        if (!words.stream().allMatch(JobFilter::namesPrograms)) {
             return fail(
-                    ExitStatus.USAGE, "expected a signal such as -TERM or -9, and one job; see fulcrum kill --help");
+                    ExitStatus.USAGE, "expected a signal such as -TERM or -9, and then jobs; see fulcrum kill --help");
         }
+        // A small number without its minus is more likely a signal than a process of a job.
+        if (words.size() > 1 && signal.isEmpty() && words.getFirst().matches("[0-9]{1,2}")) {
+            return fail(
+                    ExitStatus.USAGE, "write -" + words.getFirst() + " for a signal, or -TERM in front of the jobs");
+        }
+        return forEach(filter.jobTargets(this, node, words), job -> kill(node, job));
+    }
+
+    private int kill(LocalClient node, String job) throws IOException {
         JsonObject request = request("job-kill");
-        request.addProperty("job", words.getLast());
-        request.addProperty("signal", signal.getAsInt());
+        request.addProperty("job", job);
+        request.addProperty("signal", signal.orElse(SIGTERM));
         JsonObject answer = node.ask(request, Verb::ignoreProgress);
         if (!isOk(answer)) {
             return printRefusal(answer);

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.cli.job;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import org.fulcrum.runtime.node.cli.select.NodeNames;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
@@ -34,7 +35,7 @@ public final class ResolveVerb extends Verb {
             return fail(ExitStatus.USAGE, "give either --resume or --discard");
         }
         JsonObject request = request("job-resolve");
-        request.addProperty("job", job);
+        request.addProperty("job", NodeNames.of(node).resolveProgram(job));
         request.addProperty("decision", resume ? "resume" : "discard");
         return show(
                 node,

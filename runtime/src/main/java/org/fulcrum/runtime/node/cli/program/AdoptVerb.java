@@ -2,8 +2,10 @@ package org.fulcrum.runtime.node.cli.program;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.List;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
@@ -23,8 +25,8 @@ import picocli.CommandLine.Parameters;
             "  fulcrum adopt $(pidof xz)"
         })
 public final class AdoptVerb extends Verb {
-    @Parameters(paramLabel = "PID", description = "Process id on this node.")
-    private int pid;
+    @Parameters(paramLabel = "PID", arity = "1..*", split = ",", description = "Process ids on this node.")
+    private List<Integer> pids = List.of();
 
     @Option(
             names = "--job",
@@ -33,6 +35,12 @@ public final class AdoptVerb extends Verb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
+        return forEach(
+                new Targets(pids.stream().map(String::valueOf).toList(), pids.size() > 1),
+                pid -> adopt(node, Integer.parseInt(pid)));
+    }
+
+    private int adopt(LocalClient node, int pid) throws IOException {
         JsonObject request = request("adopt");
         request.addProperty("pid", pid);
         request.addProperty("job", job);

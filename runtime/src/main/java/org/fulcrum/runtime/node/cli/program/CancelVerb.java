@@ -2,11 +2,19 @@ package org.fulcrum.runtime.node.cli.program;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.node.cli.select.JobFilter;
+import org.fulcrum.runtime.node.cli.select.ProcessFilter;
+import org.fulcrum.runtime.node.cli.table.ProcessTable;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -16,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "",
             "A move can be cancelled until its commit. Only operators may cancel the move of a drain; the drain tries again.",
             "",
-            "Exit status: 0 the move is cancelled; 1 there is no move, or it is too late.",
+            "Exit status: 0 the move is cancelled; 1 there is no move, or it is too late; 3 only some are cancelled.",
             "",
             "Examples:",
             "  fulcrum cancel 4711",
@@ -24,10 +32,13 @@ import picocli.CommandLine.Parameters;
         })
 public final class CancelVerb extends Verb {
     @Parameters(
-            index = "0",
+            arity = "0..*",
             paramLabel = "PID|NODE:PID|JOB",
-            description = "The process, or a job by its id or by one of its processes.")
-    private String program = "";
+            description = "The processes, or jobs by their ids or by one of their processes.")
+    private List<String> words = List.of();
+
+    @Mixin
+    private ProcessFilter filter = new ProcessFilter();
 
     /** Returns the request that cancels the move of a program. */
     static JsonObject cancellation(String program) {
@@ -38,6 +49,25 @@ public final class CancelVerb extends Verb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
+        return forEach(
+                filter.usesWords(words) ? JobFilter.named(node, words) : moving(node),
+                program -> cancel(node, program));
+    }
+
+    private Targets moving(LocalClient node) throws IOException {
+        JsonObject answer = require(node, request("snapshot"));
+        Set<String> selected =
+                filter.living(this, node, answer).stream().map(ProcessTable::id).collect(Collectors.toSet());
+        return JobFilter.selected(
+                Tables.objects(answer.getAsJsonObject("snapshot"), "activities").stream()
+                        .filter(move -> move.get("result").isJsonNull())
+                        .map(move -> Tables.text(move, "process"))
+                        .filter(selected::contains)
+                        .toList(),
+                "no process that fits the filters is moving");
+    }
+
+    private int cancel(LocalClient node, String program) throws IOException {
         JsonObject answer = node.ask(cancellation(program), Verb::ignoreProgress);
         if (!isOk(answer)) {
             return printRefusal(answer);

@@ -2,12 +2,19 @@ package org.fulcrum.runtime.node.cli.program;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.util.Optional;
+import java.util.List;
+import java.util.Locale;
+import org.fulcrum.runtime.input.YesNo;
+import org.fulcrum.runtime.node.cli.select.JobFilter;
+import org.fulcrum.runtime.node.cli.select.ProcessFilter;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,48 +32,71 @@ import picocli.CommandLine.Parameters;
             "The class remains until the process ends, also on other nodes. Programs that the process starts later",
             "get the same class.",
             "",
-            "Exit status: 0 done; 1 refused.",
+            "Exit status: 0 done; 1 refused; 3 done for only some processes.",
             "",
             "Examples:",
             "  fulcrum class 4711 overdue",
+            "  fulcrum class --all --user ann overdue",
             "  fulcrum class n3:4711 normal --auto on",
             "  fulcrum class 4711 --auto off   same effect as fulcrum run --no-auto"
         })
 public final class ClassVerb extends Verb {
-    /** The value of an option that is either {@code on} or {@code off}. */
-    enum Switch {
-        ON,
-        OFF
+    /** Reads on and off, and the other words for them. */
+    static final class Switch implements CommandLine.ITypeConverter<Boolean> {
+        @Override
+        public Boolean convert(String word) {
+            return YesNo.parse(word)
+                    .orElseThrow(() -> new CommandLine.TypeConversionException("'" + word + "' must be on or off"));
+        }
     }
 
     @Parameters(
-            index = "0",
-            paramLabel = "PID|NODE:PID",
-            description = "The process; NODE is its home node (default: this node).")
-    private String process = "";
+            arity = "0..*",
+            hideParamSyntax = true,
+            paramLabel = "[PID|NODE:PID]... [urgent|normal|overdue]",
+            description =
+                    "The processes, unless filters select them; then the new class. In NODE:PID, NODE is the home node.")
+    private List<String> words = List.of();
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "urgent|normal|overdue", description = "The new class.")
-    private Optional<String> kind = Optional.empty();
+    @Mixin
+    private ProcessFilter filter = new ProcessFilter();
 
     @Option(
             names = "--auto",
             paramLabel = "on|off",
+            arity = "1",
+            converter = Switch.class,
             description = "Whether nodes may move the process automatically. Drains move it in any case.")
-    private Optional<Switch> automatic = Optional.empty();
+    private @Nullable Boolean automatic;
 
     @Option(
             names = "--other-clusters",
             paramLabel = "on|off",
+            arity = "1",
+            converter = Switch.class,
             description = "Whether nodes may also move the process to other sites automatically.")
-    private Optional<Switch> otherClusters = Optional.empty();
+    private @Nullable Boolean otherClusters;
 
     @Override
     protected int run(LocalClient node) throws IOException {
+        boolean hasClass = words.size() > (filter.isSet() ? 0 : 1) && !JobFilter.namesPrograms(words.getLast());
         JsonObject request = request("terms");
+        if (hasClass) {
+            request.addProperty("class", words.getLast().toLowerCase(Locale.ROOT));
+        }
+        if (automatic != null) {
+            request.addProperty("auto", automatic);
+        }
+        if (otherClusters != null) {
+            request.addProperty("others", otherClusters);
+        }
+        return forEach(
+                filter.processTargets(this, node, words.subList(0, words.size() - (hasClass ? 1 : 0))),
+                process -> change(node, process, request));
+    }
+
+    private int change(LocalClient node, String process, JsonObject request) throws IOException {
         request.addProperty("process", process);
-        kind.ifPresent(word -> request.addProperty("class", word));
-        automatic.ifPresent(a -> request.addProperty("auto", a == Switch.ON));
-        otherClusters.ifPresent(o -> request.addProperty("others", o == Switch.ON));
         JsonObject answer = node.ask(request, Verb::ignoreProgress);
         if (!isOk(answer)) {
             return printRefusal(answer);

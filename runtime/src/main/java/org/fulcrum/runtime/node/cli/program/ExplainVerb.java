@@ -3,14 +3,20 @@ package org.fulcrum.runtime.node.cli.program;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
+import org.fulcrum.runtime.node.cli.select.JobFilter;
+import org.fulcrum.runtime.node.cli.select.NodeNames;
+import org.fulcrum.runtime.node.cli.select.ProcessFilter;
 import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,7 +26,7 @@ import picocli.CommandLine.Parameters;
                 "Checks whether a process can move. Shows the reasons, the memory to transfer, and the expected pause and duration.",
         footer = {
             "",
-            "The process does not change. Exit status: 0 the process can move; 1 it cannot.",
+            "The process does not change. Exit status: 0 the process can move; 1 it cannot; 3 only some can.",
             "",
             "Examples:",
             "  fulcrum explain 4711          only the checks that do not depend on a target",
@@ -29,13 +35,15 @@ import picocli.CommandLine.Parameters;
         })
 public final class ExplainVerb extends Verb {
     @Parameters(
-            index = "0",
-            paramLabel = "PID|NODE:PID",
-            description = "The process; NODE is its home node (default: this node).")
-    private String process = "";
+            arity = "0..*",
+            hideParamSyntax = true,
+            paramLabel = "[PID|NODE:PID]... [NODE|home|best]",
+            description =
+                    "The processes, unless filters select them; then the target. In NODE:PID, NODE is the home node.")
+    private List<String> words = List.of();
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "NODE|home|best", description = "Target of the move.")
-    private @Nullable String to;
+    @Mixin
+    private ProcessFilter filter = new ProcessFilter();
 
     @Option(names = "--job", description = "Check a whole job. Name the job by its id or by one of its processes.")
     private boolean job;
@@ -48,6 +56,16 @@ public final class ExplainVerb extends Verb {
         if (nohup && !job) {
             return fail(ExitStatus.USAGE, "--nohup requires --job");
         }
+        NodeNames nodes = NodeNames.of(node);
+        boolean hasTarget = words.size() > (filter.isSet() ? 0 : 1)
+                && (nodes.knows(words.getLast()) || !JobFilter.namesPrograms(words.getLast()));
+        String to = hasTarget ? nodes.resolveDestination(words.getLast()) : null;
+        List<String> programs = words.subList(0, words.size() - (hasTarget ? 1 : 0));
+        Targets targets = job ? filter.jobTargets(this, node, programs) : filter.processTargets(this, node, programs);
+        return forEach(targets, process -> explain(node, process, to, targets.isList() ? process + " " : ""));
+    }
+
+    private int explain(LocalClient node, String process, @Nullable String to, String prefix) throws IOException {
         JsonObject request = request(job ? "job-explain" : "explain");
         request.addProperty(job ? "job" : "process", process);
         request.addProperty("nohup", nohup);
@@ -63,6 +81,7 @@ public final class ExplainVerb extends Verb {
         if (json()) {
             print(verdict);
         } else {
+            out().print(prefix);
             printVerdict(verdict, possible);
         }
         return possible

@@ -5,19 +5,30 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGINT;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.fulcrum.runtime.input.Durations;
+import org.fulcrum.runtime.node.cli.select.JobFilter;
+import org.fulcrum.runtime.node.cli.select.NodeNames;
+import org.fulcrum.runtime.node.cli.select.ProcessFilter;
+import org.fulcrum.runtime.node.cli.table.ProcessTable;
 import org.fulcrum.runtime.node.cli.text.Amount;
+import org.fulcrum.runtime.node.cli.text.CommandException;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Terminal;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.service.CaughtSignal;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,10 +42,13 @@ import picocli.CommandLine.Parameters;
             "",
             "Exit status: 0 the process runs at the target; 1 refused or rolled back. After status 1, the process",
             "continues on its old node, and the reason is on standard error.",
+            "Several processes move one after the other. The status is 3 if only some of them have moved.",
             "",
             "Examples:",
             "  fulcrum migrate 4711 n2",
             "  fulcrum migrate n3:4711 home",
+            "  fulcrum migrate 4711 4712 n2",
+            "  fulcrum migrate --user ann --name 'python3*' best",
             "  fulcrum migrate --job 4711 n2   n2 becomes the home of the whole job",
             "  fulcrum migrate 4711 best --json",
             "  fulcrum migrate 4711 n2 --pause 50ms",
@@ -43,7 +57,6 @@ import picocli.CommandLine.Parameters;
         })
 public final class MigrateVerb extends Verb {
     private static final long SHOW_AFTER_MILLIS = 1_000;
-    private static final Pattern TIME = Pattern.compile("([1-9][0-9]{0,6}) ?(ms|s|m)");
 
     /** A cancellation may overtake its order, and is then repeated after this time. */
     private static final long CANCEL_RETRY_NANOS = 200_000_000;
@@ -51,13 +64,15 @@ public final class MigrateVerb extends Verb {
     private final long startedAt = System.nanoTime();
 
     @Parameters(
-            index = "0",
-            paramLabel = "PID|NODE:PID",
-            description = "The process; NODE is its home node (default: this node).")
-    private String process = "";
+            arity = "1..*",
+            hideParamSyntax = true,
+            paramLabel = "[PID|NODE:PID]... NODE|home|best",
+            description =
+                    "The processes, unless filters select them; then the target. In NODE:PID, NODE is the home node.")
+    private List<String> words = List.of();
 
-    @Parameters(index = "1", paramLabel = "NODE|home|best", description = "Target of the move.")
-    private String to = "";
+    @Mixin
+    private ProcessFilter filter = new ProcessFilter();
 
     @Option(
             names = "--wait",
@@ -89,6 +104,8 @@ public final class MigrateVerb extends Verb {
 
     private final boolean catchesInterrupt;
     private boolean progressShown;
+    private volatile String process = "";
+    private volatile boolean interrupted;
 
     /** Creates the verb. With {@code catchesInterrupt}, Ctrl-C cancels the move. */
     public MigrateVerb(boolean catchesInterrupt) {
@@ -100,27 +117,62 @@ public final class MigrateVerb extends Verb {
         if (nohup && !job) {
             return fail(ExitStatus.USAGE, "--nohup requires --job");
         }
+        OptionalLong pauseMillis = pauseMillis();
+        List<String> programs = words.subList(0, words.size() - 1);
+        if (programs.isEmpty() && !filter.isSet()) {
+            return fail(ExitStatus.USAGE, "give a process, or a filter such as --user; and then the target");
+        }
+        String to = NodeNames.of(node).resolveDestination(words.getLast());
+        Set<String> arrived = new HashSet<>();
+        Targets targets = filter.usesWords(programs) ? JobFilter.named(node, programs) : select(node, to, arrived);
+        if (wait && catchesInterrupt) {
+            process = targets.names().getFirst();
+            Thread.ofPlatform().daemon().name("Ctrl-C").start(this::cancelOnInterrupt);
+        }
+        return forEach(targets, next -> {
+            if (interrupted && targets.isList()) {
+                return fail(ExitStatus.REFUSED, "not moved, because of Ctrl-C");
+            }
+            process = next;
+            return arrived.contains(next) ? printText(next + " is already there") : move(node, to, pauseMillis);
+        });
+    }
+
+    private OptionalLong pauseMillis() {
+        return pause == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(Durations.parse(pause)
+                        .filter(Duration::isPositive)
+                        .map(time -> Math.min(Integer.MAX_VALUE, time.toMillis()))
+                        .orElseThrow(() -> CommandException.usage("--pause takes a time such as 200ms or 2s")));
+    }
+
+    /** Returns the programs that the filters select, and adds those that need no move to {@code arrived}. */
+    private Targets select(LocalClient node, String to, Set<String> arrived) throws IOException {
+        if (job) {
+            List<JsonObject> jobs = filter.runningJobs(this, node);
+            jobs.stream()
+                    .filter(row -> Tables.text(row, "home").equals(to))
+                    .forEach(row -> arrived.add(Tables.text(row, "id")));
+            return JobFilter.idsOf(jobs);
+        }
+        List<JsonObject> processes = filter.living(this, node, require(node, request("snapshot")));
+        processes.stream()
+                .filter(row -> Tables.text(row, "node").equals(to.equals("home") ? Tables.text(row, "home") : to)
+                        && ProcessTable.state(row).matches("AT_HOME|AWAY"))
+                .forEach(row -> arrived.add(ProcessTable.id(row)));
+        return filter.targetsOf(processes);
+    }
+
+    private int move(LocalClient node, String to, OptionalLong pauseMillis) throws IOException {
         JsonObject request = request(job ? "job-migrate" : "migrate");
         request.addProperty(job ? "job" : "process", process);
         request.addProperty("nohup", nohup);
         request.addProperty("to", to);
         request.addProperty("wait", wait);
         request.addProperty("allowCpuMismatch", allowCpuMismatch);
-        if (pause != null) {
-            Matcher time = TIME.matcher(pause);
-            if (!time.matches()) {
-                return fail(ExitStatus.USAGE, "--pause takes a time such as 200ms or 2s");
-            }
-            long unit = switch (time.group(2)) {
-                case "ms" -> 1;
-                case "s" -> 1_000;
-                default -> 60_000;
-            };
-            request.addProperty("pauseMillis", Math.min(Integer.MAX_VALUE, Long.parseLong(time.group(1)) * unit));
-        }
-        if (wait && catchesInterrupt) {
-            Thread.ofPlatform().daemon().name("Ctrl-C").start(this::cancelOnInterrupt);
-        }
+        pauseMillis.ifPresent(millis -> request.addProperty("pauseMillis", millis));
+        progressShown = false;
         JsonObject answer = node.ask(request, this::printProgress);
         if (progressShown) {
             err().println();
@@ -134,6 +186,7 @@ public final class MigrateVerb extends Verb {
     private void cancelOnInterrupt() {
         try {
             CaughtSignal.listen(CaughtSignal.INTERRUPT).await();
+            interrupted = true;
             CountDownLatch again = CaughtSignal.listen(CaughtSignal.INTERRUPT);
             Thread.ofPlatform().daemon().name("cancel").start(this::cancel);
             again.await();

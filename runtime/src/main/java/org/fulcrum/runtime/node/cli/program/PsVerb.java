@@ -1,17 +1,25 @@
 package org.fulcrum.runtime.node.cli.program;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.node.cli.job.JobsVerb;
+import org.fulcrum.runtime.node.cli.select.JobFilter;
+import org.fulcrum.runtime.node.cli.select.ProcessFilter;
+import org.fulcrum.runtime.node.cli.table.ListingVerb;
+import org.fulcrum.runtime.node.cli.table.ProcessTable;
+import org.fulcrum.runtime.node.cli.text.CommandException;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
-import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "ps",
@@ -24,6 +32,8 @@ import picocli.CommandLine.Option;
             "FORWARDED  number of system calls that the home node has executed for the process",
             "CLASS      class set by `fulcrum class`; ! means that nodes may not move the process automatically",
             "",
+            "Your own processes come first. -o also knows the columns process (HOME:PID), name, time and age.",
+            "",
             "--lanes shows how local processes exchange messages through DiCOM, for example the ranks of Open MPI:",
             "memory     both processes are on this node",
             "express    direct connection between two nodes",
@@ -32,11 +42,16 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  fulcrum ps",
             "  fulcrum ps --all",
+            "  fulcrum ps --all --user ann --name 'python3*' --sort -cpu",
+            "  fulcrum ps --node 'n[1-8]' -o process,user --no-headers",
             "  fulcrum ps --all --json | jq '.[] | select(.residency == \"AWAY\") | .pid'"
         })
-public final class PsVerb extends Verb {
-    @Option(names = "--all", description = "Show the managed processes of all nodes.")
-    private boolean all;
+public final class PsVerb extends ListingVerb {
+    @Parameters(paramLabel = "PID|NODE:PID", arity = "0..*", description = "Show only these processes.")
+    private List<String> words = new ArrayList<>();
+
+    @Mixin
+    private ProcessFilter filter = new ProcessFilter();
 
     @Option(names = "--lanes", description = "Show instead how local processes exchange messages.")
     private boolean lanes;
@@ -46,65 +61,52 @@ public final class PsVerb extends Verb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
+        if (tree && lanes) {
+            return fail(ExitStatus.USAGE, "give either --tree or --lanes");
+        }
+        if ((tree || lanes) && (hasTableOptions() || !words.isEmpty()) || lanes && filter.isSet()) {
+            return fail(
+                    ExitStatus.USAGE,
+                    "--tree and --lanes take no processes, -o, --sort or --no-headers; --lanes takes no filter");
+        }
         if (tree) {
-            return lanes
-                    ? fail(ExitStatus.USAGE, "give either --tree or --lanes")
-                    : JobsVerb.printTree(this, node, all);
+            return JobsVerb.printTree(this, node, filter);
         }
-        return lanes ? showLanes(node) : showProcesses(node);
-    }
-
-    private int showLanes(LocalClient node) throws IOException {
-        JsonObject answer = node.ask(request("lanes"), Verb::ignoreProgress);
-        if (!isOk(answer)) {
-            return printRefusal(answer);
-        }
-        JsonArray paths = answer.getAsJsonArray("lanes");
-        if (json()) {
-            print(paths);
-        } else {
-            Tables.lanes(paths).forEach(out()::println);
-            out().flush();
-        }
-        return ExitStatus.DONE;
+        return lanes
+                ? show(node, request("lanes"), "lanes", paths -> Tables.lanes(paths.getAsJsonArray()))
+                : showProcesses(node);
     }
 
     private int showProcesses(LocalClient node) throws IOException {
-        JsonObject answer = node.ask(request("snapshot"), Verb::ignoreProgress);
-        if (!isOk(answer)) {
-            return printRefusal(answer);
-        }
+        JsonObject answer = require(node, request("snapshot"));
         JsonObject snapshot = answer.getAsJsonObject("snapshot");
-        JsonArray processes = selectedProcesses(
-                snapshot, answer.has("startedHere") ? answer.getAsJsonArray("startedHere") : new JsonArray());
-        if (json()) {
-            print(processes);
-        } else {
-            Tables.processes(processes).forEach(out()::println);
-            out().flush();
-        }
-        if (processes.isEmpty() && !json()) {
-            err().println("no managed processes %s; `fulcrum run -- PROGRAM` starts one"
-                    .formatted(all ? "in the cluster" : "here"));
-        }
+        Set<String> named = named(node, Tables.text(snapshot, "self"));
+        List<JsonObject> processes = filter.processes(this, node, answer, !named.isEmpty()).stream()
+                .filter(process -> named.isEmpty() || named.contains(ProcessTable.id(process)))
+                .toList();
+        printRows(ProcessTable.COLUMNS, processes, JobFilter.isOwn(answer), List.of());
         Tables.outages(snapshot).forEach(err()::println);
         Tables.omittedProcesses(snapshot.getAsJsonArray("nodes")).forEach(err()::println);
+        if (processes.isEmpty() && !named.isEmpty()) {
+            return fail(ExitStatus.REFUSED, "no such managed process");
+        }
+        if (processes.isEmpty() && !json()) {
+            err().println(
+                            filter.isSet()
+                                    ? filter.describeNoMatch()
+                                    : "no managed processes %s; `fulcrum run -- PROGRAM` starts one"
+                                            .formatted(filter.searchesAllNodes() ? "in the cluster" : "here"));
+        }
         err().flush();
         return ExitStatus.DONE;
     }
 
-    private JsonArray selectedProcesses(JsonObject snapshot, JsonArray startedHere) {
-        String self = snapshot.get("self").getAsString();
-        JsonArray chosen = new JsonArray();
-        for (JsonElement element : snapshot.getAsJsonArray("processes")) {
-            JsonObject p = element.getAsJsonObject();
-            if (all
-                    || startedHere.contains(new JsonPrimitive(Tables.text(p, "home") + ":" + p.get("pid")))
-                    || Tables.text(p, "home").equals(self)
-                    || Tables.text(p, "node").equals(self)) {
-                chosen.add(p);
-            }
-        }
-        return chosen;
+    private Set<String> named(LocalClient node, String self) throws IOException {
+        return JobFilter.named(node, words).names().stream()
+                .map(word -> ProcessKey.parse(word, self)
+                        .orElseThrow(() -> CommandException.usage(
+                                "'" + word + "' is neither PID nor NODE:PID; --name selects by name"))
+                        .toString())
+                .collect(Collectors.toSet());
     }
 }

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.cli.setup;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -9,15 +10,15 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.fulcrum.runtime.cluster.message.Seed;
+import org.fulcrum.runtime.input.file.InvalidFileException;
+import org.fulcrum.runtime.input.file.TextFile;
+import org.fulcrum.runtime.node.cli.table.NodeTable;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.SeedConverter;
-import org.fulcrum.runtime.node.cli.text.Tables;
-import org.fulcrum.runtime.node.config.ConfigException;
 import org.fulcrum.runtime.node.join.JoinPlan;
 import org.fulcrum.runtime.node.join.SystemService;
 import org.fulcrum.runtime.node.socket.NodeStatus;
 import org.fulcrum.runtime.platform.DefaultPaths;
-import org.fulcrum.runtime.platform.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -70,7 +71,7 @@ public final class JoinVerb implements Callable<Integer> {
         try {
             join(file, JoinPlan.of(file, Objects.requireNonNull(first)), line.getOut());
             return ExitStatus.DONE;
-        } catch (ConfigException wrong) {
+        } catch (InvalidFileException wrong) {
             line.getErr().println("fulcrum: " + wrong.getMessage());
             return ExitStatus.CONFIG;
         } catch (AccessDeniedException denied) {
@@ -95,7 +96,10 @@ public final class JoinVerb implements Callable<Integer> {
             out.println("  fulcrum node --config " + file);
             return;
         }
-        Tables.nodes(awaitNodes(plan)).forEach(out::println);
+        NodeTable.lines(awaitNodes(plan).asList().stream()
+                        .map(JsonElement::getAsJsonObject)
+                        .toList())
+                .forEach(out::println);
     }
 
     private static JsonArray awaitNodes(JoinPlan plan) throws IOException, InterruptedException {

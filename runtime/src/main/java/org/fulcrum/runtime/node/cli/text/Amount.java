@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.cli.text;
 
-import com.google.gson.JsonElement;
 import java.util.Locale;
 
 /** Formats numbers with their units for people. All methods are pure functions. */
@@ -16,16 +15,13 @@ public final class Amount {
                 : String.format(Locale.ROOT, "%.1f GB", bytes / 1e9);
     }
 
-    static String percent(double percent) {
+    public static String percent(double percent) {
         return String.format(Locale.ROOT, "%.0f %%", percent);
     }
 
-    /**
-     * Formats the part of time in which tasks waited for a resource, in percent. The kernel reports this as pressure
-     * (PSI). Returns a dash when the kernel does not report the pressure.
-     */
-    static String pressure(JsonElement percent) {
-        return percent.isJsonNull() ? "-" : String.format(Locale.ROOT, "%.1f %%", percent.getAsDouble());
+    /** Formats the part of time in which tasks waited for a resource, in percent. The kernel calls it pressure. */
+    public static String pressure(double percent) {
+        return String.format(Locale.ROOT, "%.1f %%", percent);
     }
 
     public static String millis(double millis) {

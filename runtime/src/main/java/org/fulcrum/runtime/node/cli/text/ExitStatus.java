@@ -11,6 +11,9 @@ public final class ExitStatus {
     /** The command line has a wrong syntax. */
     public static final int USAGE = 2;
 
+    /** The command succeeded for some of its nodes or programs, but not for all. */
+    public static final int PARTLY_DONE = 3;
+
     /** No local node is running. Same value as EX_UNAVAILABLE in sysexits.h. */
     public static final int NO_NODE = 69;
 
@@ -19,6 +22,9 @@ public final class ExitStatus {
 
     /** The configuration is wrong. Same value as EX_CONFIG in sysexits.h. */
     public static final int CONFIG = 78;
+
+    /** {@code wait} has reached its timeout. Same value as in timeout(1). */
+    public static final int TIMED_OUT = 124;
 
     private ExitStatus() {}
 }

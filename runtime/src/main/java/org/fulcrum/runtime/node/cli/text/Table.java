@@ -31,6 +31,12 @@ public final class Table {
         rows.add(Arrays.stream(cells).map(PlainText::of).toArray(String[]::new));
     }
 
+    /** Removes the headings, and returns this table. */
+    public Table withoutHeadings() {
+        rows.removeFirst();
+        return this;
+    }
+
     /** Returns the lines of the table, without line breaks. */
     public List<String> lines() {
         return lines(Integer.MAX_VALUE, List.of());
@@ -41,7 +47,7 @@ public final class Table {
      *
      * @param dispensable headings of the columns that may be left out, the least important column first
      */
-    List<String> lines(int width, List<String> dispensable) {
+    public List<String> lines(int width, List<String> dispensable) {
         int[] widths = new int[right.length];
         rows.forEach(row -> {
             for (int i = 0; i < row.length; i++) {

@@ -7,63 +7,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.runtime.node.socket.ClusterReleases;
 
-/** Formats the nodes, processes and moves in a snapshot's JSON as tables for people. All methods are pure functions. */
+/** Formats the moves, plans and outages in a snapshot's JSON as tables for people. All methods are pure functions. */
 public final class Tables {
     private Tables() {}
-
-    public static List<String> nodes(JsonArray nodes) {
-        Table table = new Table(
-                "NODE",
-                "ROLE",
-                "STATE",
-                ">CPUS",
-                ">SPEED",
-                "LEVEL",
-                ">LOAD",
-                ">MEMORY",
-                ">FREE",
-                ">CPU-PSI",
-                ">MEM-PSI",
-                ">IO-PSI",
-                ">GUESTS",
-                ">AGE");
-        for (JsonElement element : nodes) {
-            JsonObject n = element.getAsJsonObject();
-            boolean observer = text(n, "role").equals("observer");
-            table.row(
-                    text(n, "name") + (n.get("self").getAsBoolean() ? " *" : ""),
-                    text(n, "role"),
-                    observer ? "-" : state(n),
-                    observer ? "-" : Amount.decimal(doubleValue(n, "cpuCount")),
-                    n.get("speed").isJsonNull() ? "-" : Amount.decimal(doubleValue(n, "speed")),
-                    observer ? "-" : text(n.getAsJsonObject("cpu"), "level"),
-                    observer ? "-" : Amount.decimal(doubleValue(n, "load")),
-                    observer ? "-" : Amount.bytes(longValue(n, "memoryTotalBytes")),
-                    observer ? "-" : Amount.bytes(longValue(n, "memoryAvailableBytes")),
-                    Amount.pressure(n.get("cpuPressurePercent")),
-                    Amount.pressure(n.get("memoryPressurePercent")),
-                    Amount.pressure(n.get("ioPressurePercent")),
-                    observer ? "-" : text(n, "guests"),
-                    Amount.age(longValue(n, "ageMillis")));
-        }
-        List<String> lines = new ArrayList<>(table.lines());
-        nodes.forEach(n -> availability(n.getAsJsonObject()).ifPresent(lines::add));
-        nodes.forEach(n -> lacks(n.getAsJsonObject()).ifPresent(lines::add));
-        new ClusterReleases(nodes).describeMix().ifPresent(lines::add);
-        return lines;
-    }
-
-    private static String state(JsonObject node) {
-        return node.has("presence") && !text(node, "presence").equals("present")
-                ? text(node, "presence")
-                : text(node.getAsJsonObject("standing"), "state").toLowerCase(Locale.ROOT);
-    }
 
     /** Returns a line for each node that does not respond or is dead, also if the tables no longer show the node. */
     public static List<String> outages(JsonObject snapshot) {
@@ -90,71 +40,6 @@ public final class Tables {
                         loss.getAsJsonArray("programs").size());
     }
 
-    /** Returns a line that states why a node accepts no processes; empty for a node that accepts them. */
-    private static Optional<String> availability(JsonObject node) {
-        JsonObject standing = node.getAsJsonObject("standing");
-        if (text(standing, "state").equals("OPEN")) {
-            return Optional.empty();
-        }
-        String left = text(standing, "state").equals("DRAINING") ? "; " + text(standing, "left") + " left" : "";
-        return Optional.of(text(node, "name") + " is " + text(standing, "text") + left);
-    }
-
-    /** Returns a line with the processor features that a node lacks but another node has. */
-    private static Optional<String> lacks(JsonObject node) {
-        List<String> words = new ArrayList<>();
-        if (!text(node, "role").equals("observer")) {
-            node.getAsJsonObject("cpu")
-                    .getAsJsonArray("lacks")
-                    .forEach(word -> words.add(PlainText.of(word.getAsString())));
-        }
-        return words.isEmpty()
-                ? Optional.empty()
-                : Optional.of(text(node, "name") + " lacks " + String.join(" ", words)
-                        + ": new programs do not use them, except with `fulcrum run --native`");
-    }
-
-    public static List<String> processes(JsonArray processes) {
-        return processes(processes, Integer.MAX_VALUE);
-    }
-
-    /** Formats processes for a terminal of a width. Leaves out other columns rather than the command. */
-    public static List<String> processes(JsonArray processes, int width) {
-        Table table = new Table(
-                "HOME",
-                ">PID",
-                "NODE",
-                "RESIDENCY",
-                "CLASS",
-                "USER",
-                ">CPU",
-                ">RESIDENT",
-                ">THREADS",
-                ">MOVES",
-                ">FORWARDED",
-                "LAST MOVE",
-                "COMMAND");
-        for (JsonElement element : processes) {
-            JsonObject p = element.getAsJsonObject();
-            table.row(
-                    text(p, "home"),
-                    text(p, "pid"),
-                    text(p, "node"),
-                    p.has("unreachable") && p.get("unreachable").getAsBoolean() ? "UNREACHABLE" : text(p, "residency"),
-                    terms(p),
-                    text(p, "user"),
-                    Amount.percent(doubleValue(p, "cpuPercent")),
-                    Amount.bytes(longValue(p, "residentBytes")),
-                    text(p, "threads"),
-                    text(p, "moves"),
-                    text(p, "forwardedCalls"),
-                    lastMove(p.get("lastMove")),
-                    PlainText.shortened(text(p, "command"), 60));
-        }
-        return table.lines(
-                width, List.of("LAST MOVE", "FORWARDED", "THREADS", "MOVES", "CLASS", "RESIDENCY", "RESIDENT", "USER"));
-    }
-
     public static List<String> lanes(JsonArray lanes) {
         Table table = new Table("FROM", "TO", "LANE");
         for (JsonElement element : lanes) {
@@ -165,11 +50,6 @@ public final class Tables {
                     text(l, "lane"));
         }
         return table.lines();
-    }
-
-    /** Returns the class of a process, with a {@code !} if nodes may not move the process automatically. */
-    private static String terms(JsonObject process) {
-        return text(process, "class") + (process.get("automatic").getAsBoolean() ? "" : " !");
     }
 
     /** Formats the preview of a drain: which programs would leave a node, and which would stay. */
@@ -272,18 +152,6 @@ public final class Tables {
                 : Optional.empty();
     }
 
-    private static String lastMove(JsonElement move) {
-        if (move.isJsonNull()) {
-            return "-";
-        }
-        JsonObject m = move.getAsJsonObject();
-        return "%s in %s (%s frozen)"
-                .formatted(
-                        Amount.bytes(longValue(m, "bytes")),
-                        Amount.millis(doubleValue(m, "totalMillis")),
-                        Amount.millis(doubleValue(m, "frozenMillis")));
-    }
-
     public static String text(JsonObject object, String name) {
         return PlainText.of(object.get(name).getAsString());
     }
@@ -302,5 +170,12 @@ public final class Tables {
                 .map(JsonElement::getAsString)
                 .toList();
         return words.isEmpty() ? "none" : String.join(", ", words);
+    }
+
+    /** Returns the objects of an array in a field. */
+    public static List<JsonObject> objects(JsonObject json, String name) {
+        return json.getAsJsonArray(name).asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .toList();
     }
 }

@@ -41,7 +41,7 @@ public final class Terminal implements Closeable {
     public static Terminal open() throws IOException {
         String settings = stty("-g");
         if (settings.isEmpty()) {
-            throw new IOException("no terminal; use --once");
+            throw new CommandException(ExitStatus.NO_NODE, "no terminal; use --once or -b");
         }
         Terminal terminal = new Terminal(new FileInputStream(DEVICE), settings);
         Runtime.getRuntime().addShutdownHook(terminal.restoreHook);

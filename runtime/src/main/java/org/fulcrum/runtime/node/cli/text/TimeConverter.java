@@ -10,7 +10,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.fulcrum.runtime.platform.Durations;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.input.Durations;
 import picocli.CommandLine;
 
 /** Reads a point in time from the command line: an age, a day, or a time as Fulcrum prints it. */
@@ -23,7 +24,7 @@ public final class TimeConverter implements CommandLine.ITypeConverter<Instant> 
         return parse(text.strip(), ZonedDateTime.now(ZoneId.systemDefault()))
                 .orElseThrow(
                         () -> new CommandLine.TypeConversionException(
-                                "'" + text
+                                "'" + PlainText.shortened(text, 60)
                                         + "' must be an age such as 30m or 1h30m, today, yesterday, or a time such as 2026-03-01 12:00"));
     }
 
@@ -46,7 +47,8 @@ public final class TimeConverter implements CommandLine.ITypeConverter<Instant> 
                             .minusDays(1)
                             .atStartOfDay(now.getZone())
                             .toInstant());
-                default -> Durations.parse(text).map(now.toInstant()::minus);
+                default ->
+                    Durations.parse(text.replaceFirst("(?i)^-| ago$", "")).map(now.toInstant()::minus);
             };
         } catch (DateTimeException wrong) {
             return Optional.empty();

@@ -1,12 +1,14 @@
 package org.fulcrum.runtime.node.cli.text;
 
 import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -40,13 +42,20 @@ public abstract class Verb implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON for scripts instead of text for people.")
     private boolean json;
 
+    /** The present target of a verb with a list of targets. */
+    private @Nullable String target;
+
+    private JsonObject resultOfTarget = new JsonObject();
+
     /** Carries out the verb through an open connection to the local node. Returns the exit status. */
     protected abstract int run(LocalClient node) throws IOException;
 
     @Override
     public Integer call() {
-        try (LocalClient node = LocalClient.connect(socket)) {
+        try (LocalClient node = connect()) {
             return run(node);
+        } catch (CommandException failed) {
+            return fail(failed.status(), PlainText.of(String.valueOf(failed.getMessage())));
         } catch (NoNodeException none) {
             return fail(ExitStatus.NO_NODE, String.valueOf(none.getMessage()));
         } catch (IOException broken) {
@@ -54,7 +63,43 @@ public abstract class Verb implements Callable<Integer> {
         }
     }
 
-    public final boolean json() {
+    /** Opens a connection to the local node. */
+    protected final LocalClient connect() throws NoNodeException {
+        return LocalClient.connect(socket);
+    }
+
+    /**
+     * Carries out a step for each target, also after a failure. For a list, prints the JSON of the steps as one array,
+     * and returns {@link ExitStatus#PARTLY_DONE} if only some steps succeed.
+     */
+    public final int forEach(Targets targets, Targets.Step step) throws IOException {
+        if (!targets.isList()) {
+            return step.run(targets.names().getFirst());
+        }
+        JsonArray results = new JsonArray();
+        IntSummaryStatistics statuses = new IntSummaryStatistics();
+        try {
+            for (String name : targets.names()) {
+                target = name;
+                resultOfTarget = new JsonObject();
+                int status = step.run(name);
+                statuses.accept(status);
+                resultOfTarget.addProperty("target", name);
+                resultOfTarget.addProperty("exitStatus", status);
+                results.add(resultOfTarget);
+            }
+        } finally {
+            target = null;
+            if (json()) {
+                print(results);
+            }
+        }
+        return statuses.getMin() == ExitStatus.DONE && statuses.getMax() != ExitStatus.DONE
+                ? ExitStatus.PARTLY_DONE
+                : statuses.getMax();
+    }
+
+    public boolean json() {
         return json;
     }
 
@@ -67,13 +112,24 @@ public abstract class Verb implements Callable<Integer> {
     }
 
     public final int fail(int status, String message) {
-        err().println("fulcrum: " + message);
+        err().println("fulcrum: " + (target == null || message.contains(target) ? "" : PlainText.of(target) + ": ")
+                + message);
         err().flush();
         return status;
     }
 
+    /** Prints a line on standard error. */
+    public final void warn(String message) {
+        err().println("fulcrum: " + PlainText.of(message));
+        err().flush();
+    }
+
     public final void print(JsonElement element) {
-        print(out(), element);
+        if (target == null) {
+            print(out(), element);
+        } else {
+            resultOfTarget = element.getAsJsonObject();
+        }
     }
 
     public static void print(PrintWriter out, JsonElement element) {
@@ -95,6 +151,18 @@ public abstract class Verb implements Callable<Integer> {
         return node.ask(request, progress);
     }
 
+    /** Sends a request and returns the answer. A refusal ends the verb. */
+    public final JsonObject require(LocalClient node, JsonObject request) throws IOException {
+        JsonObject answer = node.ask(request, Verb::ignoreProgress);
+        if (isOk(answer)) {
+            return answer;
+        }
+        if (json()) {
+            print(answer);
+        }
+        throw new CommandException(statusOf(answer), answer.get("message").getAsString());
+    }
+
     /**
      * Sends a request that may be repeated, on a new connection. Tries for 2 min, because the node may be restarting.
      */
@@ -102,7 +170,7 @@ public abstract class Verb implements Callable<Integer> {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
         while (!Thread.currentThread().isInterrupted()) {
             boolean isLastTry = System.nanoTime() - deadline >= 0;
-            try (LocalClient node = LocalClient.connect(socket)) {
+            try (LocalClient node = connect()) {
                 JsonObject answer = node.ask(request, Verb::ignoreProgress);
                 if (isLastTry || !new JsonPrimitive("busy").equals(answer.get("code"))) {
                     return answer;
@@ -138,9 +206,7 @@ public abstract class Verb implements Callable<Integer> {
     /** Prints the warnings of an answer on standard error. */
     public final void printWarnings(JsonObject answer) {
         if (answer.has("warnings")) {
-            answer.getAsJsonArray("warnings")
-                    .forEach(line -> err().println("fulcrum: " + PlainText.of(line.getAsString())));
-            err().flush();
+            answer.getAsJsonArray("warnings").forEach(line -> warn(line.getAsString()));
         }
     }
 
@@ -149,10 +215,11 @@ public abstract class Verb implements Callable<Integer> {
         if (json()) {
             print(answer);
         }
-        boolean usage = answer.has("code") && answer.get("code").getAsString().equals("bad-request");
-        return fail(
-                usage ? ExitStatus.USAGE : ExitStatus.REFUSED,
-                PlainText.of(answer.get("message").getAsString()));
+        return fail(statusOf(answer), PlainText.of(answer.get("message").getAsString()));
+    }
+
+    private static int statusOf(JsonObject refusal) {
+        return new JsonPrimitive("bad-request").equals(refusal.get("code")) ? ExitStatus.USAGE : ExitStatus.REFUSED;
     }
 
     public static JsonObject request(String verb) {

@@ -1,4 +1,4 @@
-/** What all verbs share: their base class, tables, amounts and exit statuses. */
+/** The parts that all verbs share: their base class, tables, amounts and exit statuses. */
 @NullMarked
 package org.fulcrum.runtime.node.cli.text;
 

@@ -9,10 +9,12 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.core.balance.Availability;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
@@ -38,7 +40,7 @@ class SimulateVerbTest {
         all[0] = "simulate";
         System.arraycopy(arguments, 0, all, 1, arguments.length);
         assertEquals(status, line.execute(all), out::toString);
-        return out.toString();
+        return out.toString().replaceAll("(?m)^simulating: .*\n", ""); // a busy machine adds lines of progress
     }
 
     @Test
@@ -104,11 +106,43 @@ class SimulateVerbTest {
     @Test
     void invalidFilesAndArgumentsAreReported() throws IOException {
         Path file = Files.writeString(directory.resolve("s.txt"), "nodes 1\nnodes x\n");
-        assertTrue(simulate(2, file.toString()).contains("s.txt, line 2: number of nodes must be a number"));
+        assertTrue(simulate(2, file.toString()).contains("s.txt:2: nodes: the count must be a number"));
         Path policy = Files.writeString(directory.resolve("p.txt"), "margin 7\n");
-        assertTrue(simulate(2, "drain", "--parameters", policy.toString()).contains("p.txt, line 1: margin is 7"));
+        assertTrue(simulate(2, "drain", "--parameters", policy.toString()).contains("p.txt:1: margin: the value is 7"));
         assertTrue(simulate(2, "nowhere").contains("neither a file nor a built-in scenario"));
         assertTrue(simulate(2, "drain", "--policy", "luck").contains("no policy is named 'luck'"));
         assertTrue(simulate(2, "drain", "--runs", "3").contains("for 'random' only"));
+    }
+
+    @Test
+    void parametersApplyToRandomScenarios() throws IOException {
+        Path manual = Files.writeString(directory.resolve("p"), "Automation MANUAL\r\n", StandardCharsets.UTF_16);
+        assertTrue(simulate(0, "random", "--parameters", manual.toString(), "--json")
+                .contains("\"movesForProcess\": 0.0\n"));
+    }
+
+    @Test
+    void tableOfAVariableNamesUnfinishedJobs() throws IOException {
+        Path file = Files.writeString(directory.resolve("s"), "vary p 2\nnodes 1\njobs p on n1 length 1h\nuntil 1m");
+        assertTrue(simulate(0, file.toString()).contains("p 2: jobs that have not ended: 2"));
+    }
+
+    @Test
+    void progressBeginsAfter3SecondsAndRepeatsEvery10() {
+        StringWriter err = new StringWriter();
+        AtomicLong seconds = new AtomicLong();
+        SimulationProgress progress =
+                new SimulationProgress(new PrintWriter(err), false, () -> seconds.get() * 1_000_000_000, false, 2);
+        while (seconds.incrementAndGet() < 20) {
+            progress.onProgress("ours", 60.0 * seconds.get(), 1, 8);
+            if (seconds.get() == 5) {
+                progress.onEnd();
+            }
+        }
+        assertEquals(
+                List.of(
+                        "simulating: run 1 of 2, policy ours, at 180 s, 1 of 8 jobs ended",
+                        "simulating: run 2 of 2, policy ours, at 780 s, 1 of 8 jobs ended"),
+                err.toString().lines().toList());
     }
 }

@@ -2,8 +2,10 @@ package org.fulcrum.runtime.node.cli.text;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import java.util.List;
+import org.fulcrum.runtime.node.cli.table.NodeTable;
 import org.junit.jupiter.api.Test;
 
 class TablesTest {
@@ -17,7 +19,9 @@ class TablesTest {
             load: 0, memoryTotalBytes: 2, memoryAvailableBytes: 1, cpuPressurePercent: 0, memoryPressurePercent: 0,
             ioPressurePercent: 0, guests: 0, ageMillis: 0""";
         String json = "[{name: 'n1', " + figures + first + "}, {name: 'n2', " + figures + second + "}]";
-        List<String> lines = Tables.nodes(JsonParser.parseString(json).getAsJsonArray());
+        List<String> lines = NodeTable.lines(JsonParser.parseString(json).getAsJsonArray().asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .toList());
         return lines.subList(3, lines.size());
     }
 

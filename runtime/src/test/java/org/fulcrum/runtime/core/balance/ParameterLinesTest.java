@@ -11,15 +11,16 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.fulcrum.runtime.input.InvalidLineException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PolicyTextTest {
+class ParameterLinesTest {
     @Test
     void eachLineSetsOneParameter() throws InvalidLineException {
         Parameters parameters =
-                PolicyText.parse("# careful\nautomation partial\naggressiveness 2\n\nhysteresis 1.7 # more\n");
+                ParameterLines.parse("# careful\nautomation partial\naggressiveness 2\n\nhysteresis 1.7 # more\n");
         assertEquals(Automation.PARTIAL, parameters.automation());
         assertEquals(1.7, parameters.hysteresis());
         assertEquals(4.0, parameters.payback());
@@ -28,24 +29,27 @@ class PolicyTextTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            aggressiveness 9   | line 2: aggressiveness must be 1 to 5, not 9
-            aggressiveness x   | line 2: aggressiveness must be a number, not 'x'
-            automation maybe   | line 2: automation must be manual, partial or full, not 'maybe'
-            hysteresis 0.5     | line 2: hysteresis is 0.5; it must lie between 1.0 and 100.0
-            hysteresis         | line 2: expected NAME VALUE, found 'hysteresis'
-            margin NaN         | line 2: margin is NaN; it must lie between 0.0 and 0.9
-            residencyMillis NaN | line 2: residencyMillis must be a whole number, not NaN
-            movesInFlight 2.7  | line 2: movesInFlight must be a whole number, not 2.7
-            movesInFlight 0    | line 2: movesInFlight is 0.0; it must lie between 1.0 and 1000.0
-            freshMillis 1e99   | line 2: freshMillis must be a whole number, not 1.0E99
-            speed 3            | line 2: no parameter is named 'speed'; the parameters are automation, aggressiveness, detached, forbidden, jobMoves, partners, public, freshMillis, hysteresis, margin, megabytesPerSecond, memoryStall, memoryThreshold, movesInFlight, pauseMillis, payback, residencyMillis, room
-            detached a,a       | line 2: detached must be 'none', 'all' or site names separated by commas, not 'a,a'
-            detached a,,b      | line 2: detached must be 'none', 'all' or site names separated by commas, not 'a,,b'
-            hysteresis 2 3     | line 2: expected NAME VALUE, found 'hysteresis 2 3'
+            aggressiveness 9   | line 2: aggressiveness: the value must be 1 to 5, not 9
+            aggressiveness x   | line 2: aggressiveness: the value must be a number, not 'x'
+            automation maybe   | line 2: automation: the value must be manual, partial or full, not 'maybe'
+            hysteresis 0.5     | line 2: hysteresis: the value is 0.5; it must lie between 1.0 and 100.0
+            hysteresis         | line 2: hysteresis: the value is missing; write NAME VALUE
+            hysteresis 2d      | line 2: hysteresis: the value must be a number, not '2d'
+            hysteresis 2 3     | line 2: hysteresis: the value must be a number, not '2 3'
+            margin NaN         | line 2: margin: the value is NaN; it must lie between 0.0 and 0.9
+            residencyMillis NaN | line 2: residencyMillis: the value must be a whole number, not NaN
+            movesInFlight 2.7  | line 2: movesInFlight: the value must be a whole number, not 2.7
+            movesInFlight 0    | line 2: movesInFlight: the value is 0.0; it must lie between 1.0 and 1000.0
+            freshMillis 1e99   | line 2: freshMillis: the value must be a whole number, not 1.0E99
+            margni 0.1         | line 2: margni: unknown parameter; did you mean margin?
+            speed 3            | line 2: speed: unknown parameter; known parameters are automation, aggressiveness, detached, forbidden, jobMoves, partners, public, freshMillis, hysteresis, margin, megabytesPerSecond, memoryStall, memoryThreshold, movesInFlight, pauseMillis, payback, residencyMillis, room
+            Payback 4          | line 2: payback: line 1 sets it already; remove one of them
+            aggressiveness 2   | line 2: aggressiveness: this line replaces payback in line 1; put it first
+            detached a         | line 2: detached: a simulation does not use this setting; remove the line
             """)
     void invalidLineIsReportedWithNumberAndReason(String line, String message) {
         InvalidLineException error =
-                assertThrows(InvalidLineException.class, () -> PolicyText.parse("automation full\n" + line));
+                assertThrows(InvalidLineException.class, () -> ParameterLines.parse("payback 3\n" + line));
         assertEquals(message, error.getMessage());
     }
 
@@ -53,7 +57,7 @@ class PolicyTextTest {
     @Property(tries = 2000)
     void anyTextIsReadOrRejectedWithLineNumber(@ForAll("lines") List<String> lines) {
         try {
-            PolicyText.parse(String.join("\n", lines));
+            ParameterLines.parse(String.join("\n", lines));
         } catch (InvalidLineException error) {
             String message = String.valueOf(error.getMessage());
             int line = Integer.parseInt(message.replaceFirst("(?s)line (\\d+): .+", "$1"));

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.platform;
+package org.fulcrum.runtime.input.file;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,11 +44,11 @@ public final class TextFile {
     /** Decodes UTF-8, UTF-16 with a byte order mark, or else Latin-1. Omits the mark. */
     public static String decode(byte[] bytes) {
         try {
-            return StandardCharsets.UTF_8
+            String text = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))
-                    .toString()
-                    .replaceFirst("^\uFEFF", "");
+                    .toString();
+            return text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (CharacterCodingException notUtf8) {
             String text = new String(bytes, StandardCharsets.ISO_8859_1);
             return text.startsWith("\377\376") || text.startsWith("\376\377")

@@ -1,4 +1,4 @@
-package org.fulcrum.lab;
+package org.fulcrum.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,9 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.fulcrum.lab.Checkout;
+import org.fulcrum.runtime.node.cli.CommandTree;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /** Tests messages of the script {@code ./fulcrum} that need no running node. */
 class ScriptTest {
@@ -89,5 +92,15 @@ class ScriptTest {
         Process process = script.redirectErrorStream(true).start();
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new ScriptResult(process.waitFor(), text);
+    }
+
+    @Test
+    void scriptListsAndRunsEachVerbOfTheInstalledCommand() throws Exception {
+        String list = fulcrum("help").text();
+        CommandTree.create((_, _, _) -> 0).getSubcommands().values().stream()
+                .map(CommandLine::getCommandName)
+                .forEach(verb -> assertTrue(list.matches("(?s).*  " + verb + "\\s.*"), verb));
+        assertTrue(fulcrum("help", "uncordon").text().contains("Usage: fulcrum undrain"));
+        assertTrue(fulcrum("bnech").text().endsWith("did you mean bench?\n"));
     }
 }

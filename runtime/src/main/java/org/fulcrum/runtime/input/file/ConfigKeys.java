@@ -1,0 +1,52 @@
+package org.fulcrum.runtime.input.file;
+
+import java.util.List;
+
+/** The keys of the configuration, which nodes and consoles share. */
+public final class ConfigKeys {
+    /** All keys, in alphabetical order. */
+    public static final List<String> ALL = List.of(
+            "aggressiveness",
+            "audit.file",
+            "automation",
+            "bind.address",
+            "cluster.key",
+            "cluster.name",
+            "cluster.port",
+            "cpu.hide",
+            "kernel.hide",
+            "metrics.address",
+            "metrics.port",
+            "node.name",
+            "people.admin",
+            "people.operator",
+            "people.viewer",
+            "record.directory",
+            "role",
+            "run.accept",
+            "run.directory",
+            "run.home",
+            "run.scratch",
+            "security",
+            "seeds",
+            "site.gateways",
+            "site.partners",
+            "site.port",
+            "site.public",
+            "slurm.moves",
+            "speed",
+            "state.directory",
+            "stop.guests",
+            "stop.own",
+            "stream.port",
+            "stream.protection",
+            "timeout.peer",
+            "timeout.reconnect",
+            "tls.ca",
+            "tls.certificate",
+            "tls.key",
+            "tls.sites",
+            "warm.up");
+
+    private ConfigKeys() {}
+}
