@@ -132,7 +132,7 @@ class InstalledFilesTest {
                 _complete_fulcrum; echo "${COMPREPLY[@]}"
                 """;
         assertEquals("migrate", server.run(complete.formatted("fulcrum mig")));
-        assertEquals("--allow-cpu-mismatch", server.run(complete.formatted("fulcrum migrate --al")));
+        assertEquals("--allow-cpu-mismatch", server.run(complete.formatted("fulcrum migrate --allo")));
     }
 
     @Test

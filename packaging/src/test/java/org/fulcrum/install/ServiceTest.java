@@ -88,7 +88,7 @@ class ServiceTest {
                 1,
                 vm.exec("echo colour=red >>" + CONFIG + "; systemctl reload fulcrum")
                         .status());
-        awaitEntries(vm, "config.rejected PRIORITY=3", "colour = red", 1);
+        awaitEntries(vm, "config.rejected PRIORITY=3", ":8: colour: unknown key", 1);
         assertEquals(pid, vm.run("sed -i /colour/d " + CONFIG + "; " + MAIN_PID));
     }
 
