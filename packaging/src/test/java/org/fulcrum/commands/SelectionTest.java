@@ -82,6 +82,7 @@ class SelectionTest {
                             .status());
             awaitRows("ps " + own + " -o class=", "overdue");
             assertEquals(1, run("kill --user anm").status());
+            assertEquals(1, run("kill --user , --name sleep").status());
             assertEquals(2, run("kill -9").status());
             assertEquals(2, run("migrate " + own + " n2 n3").status());
             assertEquals(124, run("wait --user nobody --timeout 200ms").status());

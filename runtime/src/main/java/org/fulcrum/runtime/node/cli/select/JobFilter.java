@@ -29,8 +29,7 @@ public class JobFilter {
 
     @Option(
             names = {"-u", "--user"},
-            paramLabel = "NAME",
-            split = ",",
+            paramLabel = "NAME,...",
             description = "Select the programs of these users.")
     private List<String> users = new ArrayList<>();
 
@@ -49,8 +48,7 @@ public class JobFilter {
 
     @Option(
             names = "--state",
-            paramLabel = "STATE",
-            split = ",",
+            paramLabel = "STATE,...",
             description = "Select by the STATE of jobs, or by the RESIDENCY of processes.")
     private List<String> states = new ArrayList<>();
 
@@ -81,9 +79,10 @@ public class JobFilter {
 
     final Predicate<JsonObject> userTest(JsonObject answer) {
         Predicate<JsonObject> isOwn = isOwn(answer);
+        List<String> names = splitAtCommas(users);
         return row -> !mine && users.isEmpty()
                 || mine && isOwn.test(row)
-                || users.contains(row.get("user").getAsString());
+                || names.contains(row.get("user").getAsString());
     }
 
     final boolean fitsName(JsonObject row) {
@@ -102,7 +101,7 @@ public class JobFilter {
     }
 
     final Predicate<String> stateTest(List<String> known) {
-        return FilterWords.anyOf(states, known, "state");
+        return FilterWords.anyOf(splitAtCommas(states), known, "state");
     }
 
     /** Warns of unknown nodes, because their programs would be missing without a hint. */
@@ -191,8 +190,7 @@ public class JobFilter {
 
     /** Returns the programs that words name. A word can be a list with commas. */
     public static Targets named(LocalClient node, List<String> words) throws IOException {
-        List<String> programs =
-                words.stream().flatMap(word -> Stream.of(word.split(",", -1))).toList();
+        List<String> programs = splitAtCommas(words);
         for (String word : programs) {
             // A wrong word in a list must stop the command before it has done anything.
             if (programs.size() > 1 && !namesPrograms(word)) {
@@ -201,6 +199,11 @@ public class JobFilter {
         }
         NodeNames nodes = programs.stream().anyMatch(word -> word.contains(":")) ? NodeNames.of(node) : new NodeNames();
         return new Targets(programs.stream().map(nodes::resolveProgram).toList(), programs.size() > 1);
+    }
+
+    /** Keeps empty parts. Otherwise, {@code --user "$A,$B"} with empty variables would select all users. */
+    private static List<String> splitAtCommas(List<String> words) {
+        return words.stream().flatMap(word -> Stream.of(word.split(",", -1))).toList();
     }
 
     /** Returns the result of a selection, or ends the verb with a message if it is empty. */
