@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         description = "Opens the console, which shows a cluster and moves its processes. Without a seed, the console"
                 + " asks for the cluster.")
 final class ConsoleOptions {
-    private static final int MAX_PORT = 65_535;
+
     private static final int MAX_WARNINGS = 50;
 
     @Option(
@@ -140,16 +140,13 @@ final class ConsoleOptions {
         if (seedList.isEmpty()) {
             return Optional.empty();
         }
-        String port = value(file, "cluster.port", "0");
-        if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > MAX_PORT) {
-            throw file.wrong("cluster.port", port, "a TCP port, 1 to " + MAX_PORT + ", or 0 for a free one");
-        }
+
         return Optional.of(new ConnectionSettings(
                 Objects.requireNonNullElse(name, value(file, "node.name", defaultName())),
                 Objects.requireNonNullElse(cluster, value(file, "cluster.name", "fulcrum")),
                 Objects.requireNonNullElse(bind, value(file, "bind.address", "auto"))
                         .replaceFirst("(?i)^auto$", "auto"),
-                Integer.parseInt(port),
+                file.port("cluster.port", value(file, "cluster.port", "0")),
                 seedList,
                 key()));
     }

@@ -209,7 +209,7 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
                     case "beat" -> beginBeat(fields);
                     case "self", "known", "process", "decision", "end" -> parseBeatLine(fields);
                     default ->
-                        throw new RecordLines.InvalidLine(shortened(fields.word) + ": unknown line; "
+                        throw new RecordLines.InvalidLine(shortened(fields.word, 20) + ": unknown line; "
                                 + NearestWord.advice(WORDS, fields.word, "lines"));
                 }
             } catch (RecordLines.InvalidLine wrong) {
@@ -265,13 +265,12 @@ public record Recording(List<Beat> beats, SiteRules rules, List<FileError> error
 
         private void addError(String why) {
             if (errors.size() < MAX_ERRORS) {
-                errors.add(new FileError(
-                        file, line, why.length() > MAX_ERROR_CHARS ? why.substring(0, MAX_ERROR_CHARS) + "…" : why));
+                errors.add(new FileError(file, line, shortened(why, MAX_ERROR_CHARS)));
             }
         }
 
-        private static String shortened(String word) {
-            return word.length() <= 20 ? word : word.substring(0, 20) + "…";
+        private static String shortened(String text, int maxChars) {
+            return text.length() <= maxChars ? text : text.substring(0, maxChars) + "…";
         }
     }
 }

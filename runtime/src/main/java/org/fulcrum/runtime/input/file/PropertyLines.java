@@ -179,6 +179,14 @@ public record PropertyLines(Path file, List<Entry> all) {
         }
     }
 
+    /** Reads the text of a key as a TCP port. */
+    public int port(String key, String text) throws InvalidFileException {
+        if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > 65_535) {
+            throw wrong(key, text, "a TCP port, 1 to 65535, or 0 for a free one");
+        }
+        return Integer.parseInt(text);
+    }
+
     /** Returns the value of a switch. */
     public boolean isOn(String key, boolean byDefault) throws InvalidFileException {
         String word = get(key).map(Entry::value).orElse(Boolean.toString(byDefault));

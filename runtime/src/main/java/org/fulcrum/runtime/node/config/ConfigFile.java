@@ -266,12 +266,7 @@ public final class ConfigFile {
     }
 
     private int port(String key, int defaultPort) throws InvalidFileException {
-        String text = value(key, Integer.toString(defaultPort));
-        int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : -1;
-        if (port < 0 || port > 65_535) {
-            throw entries.wrong(key, text, "a TCP port, 1 to 65535, or 0 for a free one");
-        }
-        return port;
+        return entries.port(key, value(key, Integer.toString(defaultPort)));
     }
 
     private boolean isObserver() throws InvalidFileException {

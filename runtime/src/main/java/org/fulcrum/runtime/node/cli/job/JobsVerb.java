@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.cli.job;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -48,9 +47,7 @@ public final class JobsVerb extends ListingVerb {
         JsonObject answer = require(node, request("jobs"));
         Set<JsonElement> named = new HashSet<>();
         for (String word : JobFilter.named(node, words).names()) {
-            JsonObject request = request("jobs");
-            request.addProperty("job", word);
-            Tables.objects(require(node, request), "jobs").forEach(job -> named.add(job.get("id")));
+            Tables.objects(require(node, WaitVerb.question(word)), "jobs").forEach(job -> named.add(job.get("id")));
         }
         List<JsonObject> jobs = filter.jobs(this, node, answer).stream()
                 .filter(job -> words.isEmpty() || named.contains(job.get("id")))
@@ -72,9 +69,7 @@ public final class JobsVerb extends ListingVerb {
                 .sorted(Comparator.comparing(JobFilter.isOwn(answer).negate()::test))
                 .toList();
         if (verb.json()) {
-            JsonArray array = new JsonArray();
-            jobs.forEach(array::add);
-            verb.print(array);
+            verb.print(Tables.array(jobs));
         } else {
             JobTables.tree(jobs).forEach(verb.out()::println);
             verb.out().flush();

@@ -91,7 +91,8 @@ public final class WaitVerb extends Verb {
                 awaited.map(job -> Tables.text(job, "id")).toList(), "no job fits the filters; see `fulcrum jobs`");
     }
 
-    private static JsonObject question(String job) {
+    /** Returns the request for one job. */
+    static JsonObject question(String job) {
         JsonObject request = request("jobs");
         request.addProperty("job", job);
         return request;

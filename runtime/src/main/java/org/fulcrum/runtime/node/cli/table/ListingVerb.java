@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.cli.table;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.function.Predicate;
 import org.fulcrum.runtime.input.NearestWord;
 import org.fulcrum.runtime.node.cli.text.CommandException;
 import org.fulcrum.runtime.node.cli.text.Table;
+import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -83,9 +83,7 @@ public abstract class ListingVerb extends Verb {
             if (!chosen.isEmpty() && !chosen.equals(List.of("json"))) {
                 throw CommandException.usage("give either -o or --json");
             }
-            JsonArray array = new JsonArray();
-            sorted.forEach(array::add);
-            print(array);
+            print(Tables.array(sorted));
             return;
         }
         // As in ps(1), -o pid=,user= has no headings.

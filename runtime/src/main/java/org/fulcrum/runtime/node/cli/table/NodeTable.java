@@ -2,7 +2,6 @@ package org.fulcrum.runtime.node.cli.table;
 
 import static org.fulcrum.runtime.node.cli.text.Tables.text;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.node.cli.text.Amount;
+import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.socket.ClusterReleases;
 
 /** The table of nodes, and the lines below it. */
@@ -59,9 +59,7 @@ public final class NodeTable {
         List<String> lines = new ArrayList<>();
         nodes.forEach(node -> availability(node).ifPresent(lines::add));
         nodes.forEach(node -> lacks(node).ifPresent(lines::add));
-        JsonArray array = new JsonArray();
-        nodes.forEach(array::add);
-        new ClusterReleases(array).describeMix().ifPresent(lines::add);
+        new ClusterReleases(Tables.array(nodes)).describeMix().ifPresent(lines::add);
         return lines;
     }
 
@@ -85,7 +83,7 @@ public final class NodeTable {
     /** Returns a line with the processor features that a node lacks but another node has. */
     private static Optional<String> lacks(JsonObject node) {
         List<String> words = new ArrayList<>();
-        if (!text(node, "role").equals("observer")) {
+        if (!isObserver(node)) {
             node.getAsJsonObject("cpu")
                     .getAsJsonArray("lacks")
                     .forEach(word -> words.add(PlainText.of(word.getAsString())));

@@ -172,6 +172,13 @@ public final class Tables {
         return words.isEmpty() ? "none" : String.join(", ", words);
     }
 
+    /** Returns objects as an array. */
+    public static JsonArray array(List<JsonObject> objects) {
+        JsonArray array = new JsonArray();
+        objects.forEach(array::add);
+        return array;
+    }
+
     /** Returns the objects of an array in a field. */
     public static List<JsonObject> objects(JsonObject json, String name) {
         return json.getAsJsonArray(name).asList().stream()
