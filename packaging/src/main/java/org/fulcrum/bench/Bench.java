@@ -99,7 +99,7 @@ public final class Bench {
 
               --only NAME   run only this bench; can be repeated, and the word --only can be omitted
               --quick       use fewer repetitions, and do not write the results to files
-              --against REV build a commit or a release such as 0.1, and measure both builds alternately. Prints the ratio
+              --against REV build a commit or a release such as 0.2, and measure both builds alternately. Prints the ratio
                             and the spread of each figure, and writes no files. Without names, takes at most 10
                             minutes and runs: %s
               --json        print JSON instead of the table

@@ -26,16 +26,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Upgrades three real nodes of release 0.1, one by one, while programs and an MPI job run. Security is on. The test
- * builds that release from the history of the clone.
+ * Upgrades three real nodes of release 0.2, one by one, while programs and jobs run. Security is on. The test builds
+ * that release from the history of the clone.
  */
 @SecondTier
 @Tag("lab")
 @Tag("runtime.cluster")
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UpgradeTest {
-    private static final String OLD_RELEASE = "0.1";
-    private static final String OLD_VERSIONS = "0.1 (protocol 2)";
+    private static final String OLD_RELEASE = "0.2";
+    private static final String OLD_VERSIONS = "0.2 (protocol 3)";
     private static final String NEW_VERSIONS = NodeRelease.CURRENT.describe();
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -100,16 +100,10 @@ class UpgradeTest {
         upgrade("n1");
 
         Waits.until(
-                "all are at home",
+                "the new runtime serves all programs",
                 Duration.ofMinutes(1),
-                () -> home.processes().stream()
-                        .allMatch(p -> p.get("residency").getAsString().equals("AT_HOME")),
+                () -> reconnections() == PROGRAMS.size(),
                 () -> NodeRuntime.logLines(lab, "n1"));
-        assertEquals(
-                PROGRAMS.size(),
-                NodeRuntime.logLines(lab, "n1").stream()
-                        .filter(line -> line.contains("reconnected to the body on n2"))
-                        .count());
         runs.forEach((run, program) -> assertEquals(
                 Optional.empty(),
                 run.finish()
@@ -121,6 +115,90 @@ class UpgradeTest {
                                         ProgramRun.Start.UNMANAGED)
                                 .finish()),
                 program.name()));
+    }
+
+    private long reconnections() {
+        return NodeRuntime.logLines(lab, "n1").stream()
+                .filter(line -> line.contains("reconnected to the body on n2"))
+                .count();
+    }
+
+    @Test
+    void movedJobsKeepTheirCallersAndNoJobCrossesReleases() throws IOException {
+        CalledJob ofNewCaller = new CalledJob("n1", "first");
+        CalledJob ofOldCaller = new CalledJob("n3", "second");
+        CalledJob staying = new CalledJob("n1", "third");
+        ofNewCaller.migrate("n2").requireSuccess();
+        ofOldCaller.migrate("n2").requireSuccess();
+
+        upgrade("n1");
+        assertRefused(lab.fulcrum("n1", "explain", "--job", staying.id, "n2"));
+        assertRefused(staying.migrate("n2"));
+        assertRefused(lab.fulcrum("n1", "explain", "--job", ofNewCaller.id, "n1"));
+        assertRefused(ofNewCaller.migrate("n1"));
+        assertTrue(
+                lab.fulcrum("n1", "explain", "--job", staying.id, "best").text().contains("no-node"));
+        ofNewCaller.assertEndsOn("n2");
+
+        upgrade("n2");
+        ofOldCaller.assertEndsOn("n2");
+        staying.migrate("best").requireSuccess();
+        staying.assertEndsOn("n2");
+    }
+
+    /** A job that needs its first home for a signal, its output, a scratch file and its status. */
+    private final class CalledJob {
+        private static final String SCRIPT = """
+            trap 'hostname | tee -a /tmp/$0; exit 7' USR1
+            echo before >/tmp/$0
+            echo $FULCRUM_JOB $$
+            while sleep 0.1; do :; done
+            """;
+
+        private final String firstHome;
+        private final String name;
+        private final Process caller;
+        private final String id;
+        private final String pid;
+
+        CalledJob(String firstHome, String name) throws IOException {
+            this.firstHome = firstHome;
+            this.name = name;
+            caller = lab.startCommand(
+                    firstHome,
+                    "setpriv",
+                    "--reuid=nobody",
+                    "--regid=nogroup",
+                    "--clear-groups",
+                    "env",
+                    "-C",
+                    "/",
+                    "fulcrum",
+                    "run",
+                    "--",
+                    "bash",
+                    "-c",
+                    SCRIPT,
+                    name);
+            String[] words =
+                    Objects.requireNonNull(caller.inputReader().readLine()).split(" ", 2);
+            id = words[0];
+            pid = words[1];
+        }
+
+        CommandResult migrate(String node) {
+            return lab.fulcrum("n1", "migrate", "--job", id, node);
+        }
+
+        void assertEndsOn(String home) throws IOException {
+            lab.exec(firstHome, "kill", "-USR1", pid).requireSuccess();
+
+            assertEquals(home, caller.inputReader().readLine());
+            assertEquals(7, Lab.awaitResult(caller, TIMEOUT).status());
+            assertEquals(
+                    "before\n" + home + "\n",
+                    lab.exec(firstHome, "cat", "/tmp/" + name).requireSuccess());
+        }
     }
 
     @Test
@@ -145,13 +223,11 @@ class UpgradeTest {
         lab.fulcrum("n1", "migrate", first, "n2").requireSuccess();
 
         upgrade("n1");
-        mpi.until(
-                "the first rank is at home",
-                () -> job.ranks().stream()
-                        .allMatch(r -> r.get("residency").getAsString().equals("AT_HOME")));
+        mpi.until("the new runtime serves the first rank", () -> reconnections() == 1);
         assertShowsMixedReleases();
-        assertRefused(lab.fulcrum("n1", "migrate", first, "n2"));
-        assertRefused(lab.fulcrum("n2", "migrate", second, "n1"));
+        lab.fulcrum("n1", "migrate", first, "n3").requireSuccess();
+        lab.fulcrum("n1", "migrate", first, "home").requireSuccess();
+        lab.fulcrum("n2", "migrate", second, "n1").requireSuccess();
         lab.fulcrum("n1", "migrate", second, "n3").requireSuccess();
         assertObeys("n2", "n1", second, 2);
         assertObeys("n1", "n2", first, 4);
@@ -181,7 +257,7 @@ class UpgradeTest {
     /** Gives each kind of order on one node, for another node and one of its processes. */
     private void assertObeys(String node, String origin, String process, int aggressiveness) {
         lab.fulcrum(origin, "class", process, "urgent").requireSuccess();
-        assertRefused(lab.fulcrum(origin, "explain", process, origin));
+        lab.fulcrum(origin, "explain", process, origin).requireSuccess();
         lab.fulcrum(origin, "drain", node, "--plan").requireSuccess();
         assertTrue(lab.fulcrum(origin, "cordon", node, "--reason", "new disk of " + node)
                 .requireSuccess()

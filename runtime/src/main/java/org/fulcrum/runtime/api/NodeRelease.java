@@ -11,7 +11,10 @@ package org.fulcrum.runtime.api;
  */
 public record NodeRelease(int major, int minor, int minProtocol, int maxProtocol) {
     /** The release of the running code. Its number must be the version in pom.xml. */
-    public static final NodeRelease CURRENT = new NodeRelease(0, 2, 3, 3);
+    public static final NodeRelease CURRENT = new NodeRelease(0, 3, 3, 3);
+
+    /** Release 0.2, which begins the move of a job without naming its release. */
+    public static final NodeRelease V0_2 = new NodeRelease(0, 2, 3, 3);
 
     /** Release 0.1, which sends neither its number nor feature flags. */
     public static final NodeRelease V0_1 = new NodeRelease(0, 1, 2, 2);
@@ -32,6 +35,18 @@ public record NodeRelease(int major, int minor, int minProtocol, int maxProtocol
     /** Returns whether two releases have a version of the protocol in common. */
     public boolean sharesProtocolWith(NodeRelease other) {
         return Math.max(minProtocol, other.minProtocol) <= Math.min(maxProtocol, other.maxProtocol);
+    }
+
+    /**
+     * Returns whether whole jobs can move between two releases. The messages of such moves change with each release.
+     */
+    public boolean exchangesJobsWith(NodeRelease other) {
+        return major == other.major && minor == other.minor;
+    }
+
+    /** Returns whether this release is older than another one. */
+    public boolean isBefore(NodeRelease other) {
+        return major != other.major ? major < other.major : minor < other.minor;
     }
 
     /** Returns the number and the protocol versions as text for people, such as {@code 0.2 (protocol 3)}. */

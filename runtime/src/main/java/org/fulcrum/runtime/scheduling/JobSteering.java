@@ -52,6 +52,9 @@ public final class JobSteering {
         /** Returns the jobs that may move automatically. */
         List<Candidate> candidates(JobAutomation automation);
 
+        /** Returns whether the release of a node can take the jobs of this node. */
+        boolean canGoTo(String node);
+
         /** Moves a job, and waits for the result. */
         MoveResult move(String id, String node, String reason) throws OperatorException;
     }
@@ -90,7 +93,9 @@ public final class JobSteering {
     }
 
     private List<KnownNode> otherNodes() {
-        return inputs.otherNodes(inputs.rows().get());
+        return inputs.otherNodes(inputs.rows().get()).stream()
+                .filter(known -> jobs.canGoTo(known.node().name()))
+                .toList();
     }
 
     private void runRound(NodeReport own, Parameters parameters) {

@@ -7,17 +7,26 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
 
 /**
  * Converts public records to bytes, field by field. Each record has its length in front, so a reader skips fields that
- * a later release has appended. An appended text is empty in older records. Enums, and the kinds of a sealed interface,
- * are written by name. The reader creates only the declared types. Thread-safe.
+ * a later release has appended. In older records, an appended text, list or array is empty, a number is 0, and a truth
+ * value is false. Enums, and the kinds of a sealed interface, are written by name. The reader creates only the declared
+ * types. Thread-safe.
  */
 public final class RecordCodec {
     private static final int MAX_BYTES = ImageCodec.MAX_BYTES;
+    private static final Map<Class<?>, Object> ABSENT_VALUES = Map.ofEntries(
+            Map.entry(String.class, ""),
+            Map.entry(List.class, List.of()),
+            Map.entry(byte[].class, new byte[0]),
+            Map.entry(int.class, 0),
+            Map.entry(long.class, 0L),
+            Map.entry(boolean.class, false));
     private static final ClassValue<List<RecordComponent>> FIELDS = new ClassValue<>() {
         @Override
         protected List<RecordComponent> computeValue(Class<?> type) {
@@ -45,6 +54,17 @@ public final class RecordCodec {
         } catch (ReflectiveOperationException e) {
             throw new IOException("invalid " + type.getSimpleName() + ": " + e.getCause(), e);
         }
+    }
+
+    /** Returns the kind of an encoded value of a sealed interface, without decoding the value. */
+    public static String kindOf(FrameReader in) throws IOException {
+        return in.string(Wire.MAX_TEXT_BYTES);
+    }
+
+    /** Returns the first field of an encoded value of a sealed interface. This field must be a text. */
+    public static String firstText(FrameReader in) throws IOException {
+        String unusedKind = kindOf(in);
+        return new FrameReader(in.slice(MAX_BYTES)).string(Wire.MAX_TEXT_BYTES);
     }
 
     private static void write(FrameWriter out, Type type, Object value) throws ReflectiveOperationException {
@@ -113,10 +133,9 @@ public final class RecordCodec {
         Object[] values = new Object[fields.size()];
         Class<?>[] types = new Class<?>[fields.size()];
         for (int i = 0; i < values.length; i++) {
-            boolean isAppendedText =
-                    i > 0 && content.remaining() == 0 && fields.get(i).getType() == String.class;
-            values[i] = isAppendedText ? "" : read(content, fields.get(i).getGenericType());
             types[i] = fields.get(i).getType();
+            Object absent = i > 0 && content.remaining() == 0 ? ABSENT_VALUES.get(types[i]) : null;
+            values[i] = absent != null ? absent : read(content, fields.get(i).getGenericType());
         }
         return type.getConstructor(types).newInstance(values);
     }

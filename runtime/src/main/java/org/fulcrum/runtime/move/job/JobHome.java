@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.slurm.BatchProxy;
 
 /** The node, as moves of jobs see it. Implementations are thread-safe. */
@@ -14,6 +15,9 @@ public interface JobHome {
 
     /** Returns the stream port of a node of the local site, which may be this node. Empty if the node is absent. */
     Optional<InetSocketAddress> streamPort(String node);
+
+    /** Returns the release of a node; empty if the node is absent. */
+    Optional<NodeRelease> releaseOf(String node);
 
     /** Returns the present or last home of a job, as far as the nodes that answer know. May wait for them. */
     Optional<String> locate(String jobId);

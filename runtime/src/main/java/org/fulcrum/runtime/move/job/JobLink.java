@@ -5,10 +5,13 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.net.FrameStream;
@@ -68,6 +71,26 @@ final class JobLink implements AutoCloseable {
     <T extends JobMessage> T receive(Class<T> expected) throws IOException {
         stream.receive();
         return received(expected);
+    }
+
+    /** Returns the first message of a connection. The offer of release 0.2 counts as the greeting of that release. */
+    JobMessage receiveFirst() throws IOException {
+        stream.receive();
+        return isOffer()
+                ? new JobMessage.Greeting(RecordCodec.firstText(stream.reader()), NodeRelease.V0_2)
+                : received(JobMessage.class);
+    }
+
+    private boolean isOffer() throws IOException {
+        return RecordCodec.kindOf(stream.reader()).equals(JobMessage.Offer.class.getSimpleName());
+    }
+
+    /** Answers the offer that belongs to a greeting. Does not decode the offer, whose fields may be unknown. */
+    void refuseOffer(Reason blocker) throws IOException {
+        if (!isOffer()) {
+            stream.receive();
+        }
+        send(new JobMessage.Answer(List.of(blocker)));
     }
 
     private <T extends JobMessage> T received(Class<T> expected) throws IOException {

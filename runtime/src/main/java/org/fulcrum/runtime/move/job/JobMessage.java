@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.move.job;
 
 import java.util.List;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
@@ -14,6 +15,12 @@ import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /** The messages on a connection for job moves (docs/job-moves.md). Their names and fields are part of the protocol. */
 public sealed interface JobMessage {
+    /**
+     * Begins a move or its examination, and has no answer of its own. An {@link Offer} follows. Between two releases,
+     * the receiver refuses that offer without decoding it.
+     */
+    record Greeting(String from, NodeRelease release) implements JobMessage {}
+
     /** Asks whether the receiver accepts a job, and promises its memory. The answer is {@link Answer}. */
     record Offer(String from, Job job, JobUser user, Reservation.Cpu cpu, long bytes) implements JobMessage {}
 

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.move.job;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.log.Failures;
 import org.slf4j.Logger;
@@ -19,7 +20,7 @@ record JobPort(JobContext context, Handovers handovers, MoveRecords records, Rel
         }
         try (JobLink link = new JobLink(stream)) {
             try {
-                dispatch(link, link.receive(JobMessage.class));
+                dispatch(link, link.receiveFirst());
             } catch (IOException | RuntimeException | Error e) {
                 LOG.debug("a connection for job moves has ended", e);
                 link.send(new JobMessage.Failed(Failures.describe(e)));
@@ -32,12 +33,7 @@ record JobPort(JobContext context, Handovers handovers, MoveRecords records, Rel
     private void dispatch(JobLink link, JobMessage first) throws IOException {
         StubRequests stubs = new StubRequests(context, handovers, records);
         switch (first) {
-            case JobMessage.Offer offer -> {
-                requireSender(link, Optional.of(offer.from()));
-                try (JobArrival arrival = new JobArrival(context, handovers, records, link, offer)) {
-                    arrival.serve();
-                }
-            }
+            case JobMessage.Greeting greeting -> serveMove(link, greeting);
             case JobMessage.Report report -> {
                 requireSender(link, records.get(report.moveId()).map(MoveRecord::peer));
                 link.send(new JobMessage.Report(report.moveId(), handovers.answer(report)));
@@ -46,6 +42,19 @@ record JobPort(JobContext context, Handovers handovers, MoveRecords records, Rel
             case JobMessage.AwaitEnd await -> stubs.awaitEnd(link, await.jobId());
             case JobMessage.Connect connect -> relays.serve(link, connect.relayId());
             default -> throw new IOException("a connection cannot begin with this message");
+        }
+    }
+
+    private void serveMove(JobLink link, JobMessage.Greeting greeting) throws IOException {
+        Optional<Reason> blocker = JobReleases.blocker(context.self(), greeting.from(), greeting.release());
+        if (blocker.isPresent()) {
+            link.refuseOffer(blocker.get());
+            return;
+        }
+        JobMessage.Offer offer = link.receive(JobMessage.Offer.class);
+        requireSender(link, Optional.of(offer.from()));
+        try (JobArrival arrival = new JobArrival(context, handovers, records, link, offer)) {
+            arrival.serve();
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Reason;
@@ -130,7 +131,26 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         }
         return hasEnded(job)
                 ? Optional.of(Finding.ENDED.blocker("job " + job.id() + " has ended"))
-                : context().rootBlocker();
+                : context().rootBlocker().or(() -> node.flatMap(this::releaseBlocker));
+    }
+
+    private Optional<Reason> releaseBlocker(String node) {
+        return context()
+                .home()
+                .releaseOf(node)
+                .flatMap(release -> JobReleases.blocker(context().self(), node, release));
+    }
+
+    /** The target compares the releases too, because it may have restarted since its last news. */
+    private JobLink connectForMove(String node) throws IOException {
+        JobLink link = context().connect(node);
+        try {
+            link.send(new JobMessage.Greeting(context().self(), NodeRelease.CURRENT));
+            return link;
+        } catch (IOException | RuntimeException e) {
+            link.close();
+            throw e;
+        }
     }
 
     private static boolean hasEnded(Job job) {
@@ -152,7 +172,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         if (blocker.isPresent()) {
             return Verdict.of(List.of(blocker.get()), 0, 0);
         }
-        try (JobLink link = node.isPresent() ? context().connect(node.get()) : null;
+        try (JobLink link = node.isPresent() ? connectForMove(node.get()) : null;
                 JobExamination examination = new JobExamination(context(), job, options, Optional.ofNullable(link))) {
             return examination.verdict(false, options.cause() == MoveCause.ORDER);
         } catch (IOException | RuntimeException e) {
@@ -189,7 +209,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
                 options.cause(),
                 options.timing());
         MoveResult result = new MoveResult.Ended();
-        try (JobLink link = context().connect(node);
+        try (JobLink link = connectForMove(node);
                 JobExamination examination = new JobExamination(context(), job, options, Optional.of(link))) {
             records.removeOld();
             result = new JobDeparture(context(), handovers(), job, node, link, examination, progress).perform(warnings);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
@@ -14,7 +15,12 @@ import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.scheduling.JobSteering;
 
 /** The jobs of this node, as its balance sees them. */
-record AutomaticJobs(String self, JobMover mover) implements JobSteering.Jobs {
+record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelease) implements JobSteering.Jobs {
+    @Override
+    public boolean canGoTo(String node) {
+        return hasSameRelease.test(node);
+    }
+
     @Override
     public List<JobSteering.Candidate> candidates(JobAutomation automation) {
         List<Job> jobs = mover.registry().running().stream()

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
@@ -34,8 +35,10 @@ record JobMover(
     static final String BEST = "best";
 
     private static final int MAX_TARGETS = 8;
-    private static final Reason NO_NODE =
-            Reason.blocker("no-node", "no other node of this site accepts jobs now; see `fulcrum nodes`");
+    private static final Reason NO_NODE = Reason.blocker(
+            "no-node",
+            "no other node of this site accepts jobs of release " + NodeRelease.CURRENT.number()
+                    + " now; see `fulcrum nodes`");
     private static final Set<String> TARGET_CODES =
             Set.of("job-refused", "job-target", "job-local-file", "unreachable");
 

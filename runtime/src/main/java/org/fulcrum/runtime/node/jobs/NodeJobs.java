@@ -12,6 +12,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
@@ -97,7 +98,7 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     }
 
     public JobSteering.Jobs forBalance() {
-        return new AutomaticJobs(self, orders.mover());
+        return new AutomaticJobs(self, orders.mover(), site::exchangesJobsWith);
     }
 
     public JobMoves moves() {
@@ -127,8 +128,9 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
 
     private List<JobTargets.Candidate> candidates() {
         return site.nodes().stream()
-                .filter(row ->
-                        !row.name().equals(self) && row.report().availability().isOpen())
+                .filter(row -> !row.name().equals(self)
+                        && row.report().availability().isOpen()
+                        && site.exchangesJobsWith(row.name()))
                 .map(row -> new JobTargets.Candidate(
                         row.name(), row.report().reading(), row.ageMillis() >= SiteJobs.SILENT_MILLIS))
                 .toList();
@@ -221,6 +223,11 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
         return site.nodes().stream().anyMatch(row -> row.name().equals(node))
                 ? parts.membership.controlPlane().requests().streamPort(node)
                 : Optional.empty();
+    }
+
+    @Override
+    public Optional<NodeRelease> releaseOf(String node) {
+        return parts.membership.controlPlane().releaseOf(node);
     }
 
     @Override

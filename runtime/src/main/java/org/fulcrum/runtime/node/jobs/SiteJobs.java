@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
@@ -32,6 +33,15 @@ public record SiteJobs(Membership membership) {
                         && row.report().site().equals(membership.partnerSites().site())
                         && requests().knowsJobs(row.name()))
                 .toList();
+    }
+
+    /** Returns whether the release of a node can take the jobs of this node. */
+    boolean exchangesJobsWith(String node) {
+        return membership
+                .controlPlane()
+                .releaseOf(node)
+                .map(NodeRelease.CURRENT::exchangesJobsWith)
+                .orElse(true);
     }
 
     private NodeRequests requests() {

@@ -67,7 +67,9 @@ public final class ClusterReleases {
                 + namesByRelease.entrySet().stream()
                         .map(ClusterReleases::describe)
                         .collect(Collectors.joining("; "))
-                + (shareProtocol() ? "" : "; programs move only between nodes with a common protocol"));
+                + (shareProtocol()
+                        ? "; whole jobs move only within one release"
+                        : "; programs move only between nodes with a common protocol"));
     }
 
     private static String describe(Map.Entry<NodeRelease, List<String>> entry) {

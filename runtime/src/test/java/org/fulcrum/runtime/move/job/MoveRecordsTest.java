@@ -10,7 +10,9 @@ import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.OptionalInt;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.Release02State;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.linux.job.ProcessId;
@@ -64,6 +66,22 @@ class MoveRecordsTest {
             Files.write(directory.resolve("m.move"), content);
             assertEquals(List.of(record("m", JobHandover.HANDED_OVER, 1)), List.copyOf(new MoveRecords(state).all()));
         }
+    }
+
+    @Test
+    void recordsOfRelease02Open(@TempDir Path directory) throws IOException {
+        MoveRecord departure = new MoveRecords(Release02State.copy("n1", directory))
+                .lastOf("j-dr2kf55g83r5")
+                .orElseThrow();
+        MoveRecords ofNewHome = new MoveRecords(Release02State.copy("n2", directory));
+        MoveRecord arrival = ofNewHome.lastOf("j-dr2kf55g83r5").orElseThrow();
+
+        assertEquals(
+                List.of(JobHandover.LEFT, "n2", "moved", true),
+                List.of(departure.state(), departure.peer(), departure.job().name(), departure.hasStub()));
+        assertEquals(
+                List.of(JobHandover.RUNNING, "n1", 2L, OptionalInt.of(7 << 8)),
+                List.of(arrival.state(), arrival.peer(), arrival.job().epoch(), ofNewHome.waitStatus(arrival)));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.move.process;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.fulcrum.postal.codec.FrameWriter;
+import org.fulcrum.runtime.Release02State;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -83,6 +85,16 @@ class JournalTest {
                 .putBytes(image)
                 .putBoolean(false)
                 .payload();
+    }
+
+    @Test
+    void journalOfRelease02Opens(@TempDir Path run) throws IOException {
+        Path unusedCopy = Release02State.copy("journal", run);
+
+        Journal.Entry entry = new Journal(run).read(165);
+
+        assertEquals(List.of(165), entry.image().tids());
+        assertNotEquals("n1", entry.node("n1"));
     }
 
     private Journal.Entry read(byte[] entry) throws IOException {

@@ -44,7 +44,8 @@ class ReleaseCheckTest {
         assertEquals(
                 Level.NOTE.of(
                         "release",
-                        "mixed releases: 0.9 (protocol 3) on n2; 0.10 (protocols 3 to 4) on n1",
+                        "mixed releases: 0.9 (protocol 3) on n2; 0.10 (protocols 3 to 4) on n1;"
+                                + " whole jobs move only within one release",
                         "upgrade all nodes to release 0.10, and skip no release"),
                 check(node("n1", "0.10", 3, 4), node("n2", "0.9", 3, 3)));
     }
