@@ -2,6 +2,7 @@ package org.fulcrum.chaos;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Programs;
 
@@ -59,16 +60,20 @@ public final class Chaos {
               --config LINE  add KEY=VALUE to the configuration of all nodes, or 'NODE: KEY=VALUE' to that of one
               --vm           run n3 as a virtual machine with Debian's kernel and a basic processor; ten times slower
               --seed S       repeat the random choices of an earlier run; by default, the seed is new and is printed
-              --programs K   number of programs that run at the same time, default %d
+              --programs K   number of programs that run at the same time, default %d; with --jobs, default %d
               --json         print JSON instead of the table
 
             Programs: %s.
+            Jobs: %s.
             Exit status: 0 no divergence, 1 a divergence or a move that failed without a fault, 2 invalid options.
             """.formatted(
                 ChaosOptions.DEFAULT_MOVES,
                 ChaosOptions.DEFAULT_PROGRAMS,
+                JobKind.mix().size(),
                 String.join(
-                        ", ", Programs.ALL.stream().map(Programs.Program::name).toList()));
+                        ", ", Programs.ALL.stream().map(Programs.Program::name).toList()),
+                String.join(
+                        ", ", Stream.of(JobKind.values()).map(JobKind::label).toList()));
     }
 
     /** Names of the nodes. */

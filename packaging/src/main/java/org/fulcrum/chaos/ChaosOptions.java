@@ -2,6 +2,7 @@ package org.fulcrum.chaos;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
@@ -9,7 +10,7 @@ import java.util.stream.Stream;
  *
  * @param moves number of moves that must succeed
  * @param seed seed of all random choices
- * @param programs number of programs that run at the same time
+ * @param programs number of programs or jobs that run at the same time
  * @param faults true to pause and kill runtimes and to disturb the network during the run
  * @param vm true if the last node is a virtual machine with another kernel and processor
  * @param sites true if n1 and n2 are one site, and n3 is another
@@ -43,7 +44,7 @@ record ChaosOptions(
     static ChaosOptions parse(String... arguments) {
         int moves = DEFAULT_MOVES;
         long seed = System.nanoTime() % MAX_SEED;
-        int programs = DEFAULT_PROGRAMS;
+        OptionalInt programs = OptionalInt.empty();
         boolean faults = false;
         boolean machine = false;
         boolean sites = false;
@@ -55,7 +56,7 @@ record ChaosOptions(
             switch (arguments[i]) {
                 case "--moves" -> moves = number(arguments, ++i, MAX_MOVES);
                 case "--seed" -> seed = number(arguments, ++i, Integer.MAX_VALUE);
-                case "--programs" -> programs = number(arguments, ++i, MAX_PROGRAMS);
+                case "--programs" -> programs = OptionalInt.of(number(arguments, ++i, MAX_PROGRAMS));
                 case "--faults" -> faults = true;
                 case "--vm" -> machine = true;
                 case "--sites" -> sites = true;
@@ -73,7 +74,8 @@ record ChaosOptions(
             throw new IllegalArgumentException(
                     "--vm and --faults cannot be combined: faults do not reach a virtual machine");
         }
-        return new ChaosOptions(moves, seed, programs, faults, machine, sites, jobs, List.copyOf(config), json, help);
+        int count = programs.orElse(jobs ? JobKind.mix().size() : DEFAULT_PROGRAMS);
+        return new ChaosOptions(moves, seed, count, faults, machine, sites, jobs, List.copyOf(config), json, help);
     }
 
     private static String configLine(String[] arguments, int at) {

@@ -3,10 +3,12 @@ package org.fulcrum.chaos;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +21,10 @@ import org.fulcrum.runtime.move.job.JobFaultPoint;
 
 /** One chaos run with whole jobs. With faults, each machine of a move loses its power at each fault point. */
 final class JobChaos {
-    private static final String NAME = "counting job";
-    private static final int FIRST_UID = 61_000;
+    /** A job ends after this many rounds of moves on average, and a new job takes its place. */
+    private static final int MEAN_ROUNDS = 12;
+
+    private static final int MAX_ROUNDS_WITHOUT_MOVE = 100;
     private static final Set<JobFaultPoint> AT_NEW_HOME =
             Set.of(JobFaultPoint.JOB_FILES_CREATED, JobFaultPoint.JOB_PREPARED, JobFaultPoint.JOB_RUNNING);
 
@@ -28,8 +32,10 @@ final class JobChaos {
     private final ChaosOptions options;
     private final Random random;
     private final Tally tally = new Tally();
-    private final List<CountingJob> jobs = new ArrayList<>();
-    private int started;
+    private final List<ChaosJob> jobs = new ArrayList<>();
+
+    /** The kinds that start next. The kind of an ended job goes to the end. */
+    private final Queue<JobKind> nextKinds = new ArrayDeque<>();
 
     private record PowerCut(JobFaultPoint point, boolean hitsNewHome) {
         /** Returns whether the job belongs to the new home afterwards. */
@@ -55,13 +61,11 @@ final class JobChaos {
             for (int i = 0; i < cuts.size(); i++) {
                 moveUntil(options.moves() * (i + 1) / (cuts.size() + 1));
                 cause(cuts.get(i));
-                System.err.println("chaos: " + tally.progress(options.moves()));
             }
             moveUntil(options.moves());
-            jobs.forEach(job -> job.finish()
-                    .ifPresentOrElse(wrong -> tally.addDivergence(NAME, wrong), () -> tally.countCorrectRun(NAME)));
-        } catch (IOException | RuntimeException e) {
-            tally.addDivergence(NAME, String.valueOf(e.getMessage()));
+            List.copyOf(jobs).forEach(this::finish);
+        } catch (IOException | RuntimeException | AssertionError e) {
+            tally.addDivergence("whole run", String.valueOf(e.getMessage()));
         }
         return tally;
     }
@@ -77,12 +81,23 @@ final class JobChaos {
         return CompletableFuture.supplyAsync(work, Thread::startVirtualThread);
     }
 
-    /** Moves all jobs at the same time, again and again. */
-    private void moveUntil(int moves) {
+    /** Replaces the jobs that have ended. The tasks of the array share their first home, and so its /tmp. */
+    private void startJobs() throws IOException {
         while (jobs.size() < options.programs()) {
-            jobs.add(new CountingJob(lab, otherThan(), FIRST_UID + started++));
+            if (nextKinds.isEmpty()) {
+                nextKinds.addAll(JobKind.mix());
+            }
+            JobKind kind = nextKinds.remove();
+            jobs.add(new ChaosJob(lab, kind, kind == JobKind.ARRAY ? Chaos.NODES.getFirst() : otherThan()));
         }
+    }
+
+    /** Moves all jobs at the same time, again and again. Some jobs end between these rounds. */
+    private void moveUntil(int moves) throws IOException {
+        int roundsWithoutMove = 0;
         while (tally.moves() < moves) {
+            startJobs();
+            int before = tally.moves();
             jobs.stream()
                     .map(job -> {
                         String target = otherThan(job.home());
@@ -90,18 +105,37 @@ final class JobChaos {
                     })
                     .toList()
                     .forEach(CompletableFuture::join);
+            for (ChaosJob job : List.copyOf(jobs)) {
+                if (random.nextInt(MEAN_ROUNDS) == 0 || job.wrongOutput().isPresent()) {
+                    finish(job);
+                }
+            }
+            System.err.println("chaos: " + tally.progress(options.moves()));
+            roundsWithoutMove = tally.moves() > before ? 0 : roundsWithoutMove + 1;
+            if (roundsWithoutMove == MAX_ROUNDS_WITHOUT_MOVE) {
+                throw new IOException("all moves have failed in " + roundsWithoutMove + " rounds");
+            }
         }
     }
 
-    private boolean move(CountingJob job, String target) {
+    private void finish(ChaosJob job) {
+        String name = job.kind().label();
+        job.finish().ifPresentOrElse(wrong -> tally.addDivergence(name, wrong), () -> tally.countCorrectRun(name));
+        jobs.remove(job);
+        nextKinds.add(job.kind());
+    }
+
+    private boolean move(ChaosJob job, String target) {
         Optional<String> failure = job.move(target);
-        failure.ifPresentOrElse(cause -> tally.addFailedMoves(NAME, List.of(cause)), () -> tally.countMove(NAME));
+        String name = job.kind().label();
+        failure.ifPresentOrElse(cause -> tally.addFailedMoves(name, List.of(cause)), () -> tally.countMove(name));
         job.awaitProgress();
         return failure.isEmpty();
     }
 
     private void cause(PowerCut cut) throws IOException {
-        CountingJob job = jobs.remove(random.nextInt(jobs.size()));
+        startJobs();
+        ChaosJob job = jobs.remove(random.nextInt(jobs.size()));
         String from = job.home();
         String to = otherThan(from);
         String third = otherThan(from, to);
@@ -118,6 +152,8 @@ final class JobChaos {
         Path held = runtime.heldFile();
         ChaosLab.await("the move reaches " + cut.point(), () -> Files.exists(held), order::toString);
         lab.off(victim);
+        job.notePowerCut(victim);
+        jobs.forEach(other -> other.notePowerCut(victim));
         if (!victim.equals(waiting)) {
             Files.delete(held);
         }
@@ -128,8 +164,10 @@ final class JobChaos {
         String home = cut.completesMove() ? to : from;
         job.await(home.equals(victim) ? "lost" : "running", home);
         if (home.equals(victim)) {
+            String name = job.kind().label();
             job.wrongOutput()
-                    .ifPresentOrElse(wrong -> tally.addDivergence(NAME, wrong), () -> tally.countLostWithHost(NAME));
+                    .ifPresentOrElse(wrong -> tally.addDivergence(name, wrong), () -> tally.countLostWithHost(name));
+            nextKinds.add(job.kind());
         } else {
             job.awaitProgress();
             jobs.add(job);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,13 @@ class ChaosOptionsTest {
         assertEquals(ChaosOptions.DEFAULT_PROGRAMS, options.programs());
         assertFalse(options.faults() || options.json() || options.help());
         assertTrue(options.seed() >= 0);
+    }
+
+    @Test
+    void allKindsOfJobsRunSideBySideByDefault() {
+        assertEquals(Set.of(JobKind.values()), Set.copyOf(JobKind.mix()));
+        assertEquals(JobKind.mix().size(), ChaosOptions.parse("--jobs").programs());
+        assertEquals(2, ChaosOptions.parse("--programs", "2", "--jobs").programs());
     }
 
     @ParameterizedTest

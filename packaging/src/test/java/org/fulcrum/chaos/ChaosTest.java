@@ -106,6 +106,10 @@ class ChaosTest {
     void movedJobsHaveCorrectResults() {
         ChaosOptions options = ChaosOptions.parse("--jobs", "--moves", String.valueOf(MOVES));
         Tally tally = new JobChaos(lab.lab(), options).runAll();
-        assertTrue(tally.isSuccess(false), tally.table(options));
+        String table = tally.table(options);
+        assertTrue(tally.isSuccess(false), table);
+        for (JobKind kind : JobKind.values()) {
+            assertTrue(table.contains("| " + kind.label() + " |"), table);
+        }
     }
 }
