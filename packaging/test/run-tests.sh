@@ -117,7 +117,8 @@ run_tests() { # ARGUMENTS…
   rm -f "$logs/class-times.txt"
   touch "$logs/test.started"
   say "running $tests${seed:+ with the seed $seed}; the complete log is $logs/test.log"
-  run_maven verify -Plab,window --fail-at-end -Ddisplay.prefix="$display_prefix" \
+  # After a failed test, Maven would skip all later modules and classes. So the summary finds the failures instead.
+  run_maven verify -Plab,window --fail-at-end -Dmaven.test.failure.ignore=true -Ddisplay.prefix="$display_prefix" \
     -Dfulcrum.test.times="$logs/class-times.txt" ${all_tests:+-Dfulcrum.test.all=true} \
     ${seed:+"-Dfulcrum.test.seed=$seed"} "${maven_options[@]}" 2>&1 | tee "$logs/test.log" |
     { grep --line-buffered -E 'Building Fulcrum|Tests run:.* in |WARNING.*\.java|ERROR|BUILD' || true; } || status=1

@@ -1,9 +1,11 @@
 package org.fulcrum.chaos;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LabLogs;
 import org.fulcrum.lab.Programs;
 
 /** The command {@code ./fulcrum lab chaos [OPTIONS]}: moves programs at random and checks their results. */
@@ -16,7 +18,7 @@ public final class Chaos {
      * Exits with 0 if each program gave the same result as without moves. Exits with 1 if a result differs, or if a
      * move failed without a fault. Exits with 2 for invalid options.
      */
-    public static void main(String[] arguments) throws InterruptedException {
+    public static void main(String[] arguments) throws InterruptedException, IOException {
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // some locales would write decimal commas into JSON
         ChaosOptions options;
         try {
@@ -31,6 +33,7 @@ public final class Chaos {
             System.out.print(help());
             System.exit(0);
         }
+        long startNanos = System.nanoTime();
         Tally tally;
         if (options.jobs()) {
             try (Lab lab = ChaosLab.up(options)) {
@@ -42,7 +45,13 @@ public final class Chaos {
             }
         }
         System.out.print(options.json() ? tally.json(options) + "\n" : tally.table(options));
-        System.exit(tally.isSuccess(options.faults()) ? 0 : 1);
+        if (tally.isSuccess(options.faults())) {
+            System.exit(0);
+        }
+        LabLogs.ofThisJvm()
+                .save("chaos", startNanos)
+                .ifPresent(directory -> System.err.println("chaos: the logs of the lab are in " + directory));
+        System.exit(1);
     }
 
     private static String help() {

@@ -126,8 +126,7 @@ final class ChaosLab implements AutoCloseable {
     }
 
     /**
-     * Returns the last 20 log lines about a process from the runtimes of its home node. The log files themselves are
-     * deleted with the lab.
+     * Returns the last 20 log lines about a process from the runtimes of its home node.
      */
     String logOf(LabNode home, int pid) {
         List<String> lines = NodeRuntime.logLines(lab, home.name(), pid);

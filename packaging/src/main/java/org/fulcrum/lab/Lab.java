@@ -141,6 +141,7 @@ public final class Lab implements AutoCloseable {
         String owner = String.valueOf(ProcessHandle.current().pid());
         script(Stream.concat(Stream.of("up", "--while", owner), words.stream()).toArray(String[]::new))
                 .requireSuccess();
+        LabLogs.ofThisJvm().noteStart(stateDirectory());
         return this;
     }
 
@@ -223,6 +224,7 @@ public final class Lab implements AutoCloseable {
 
     @Override
     public void close() {
+        LabLogs.ofThisJvm().noteEnd(stateDirectory());
         script("down").requireSuccess();
     }
 

@@ -42,7 +42,7 @@ class TestSummaryTest {
     }
 
     private String summary(Scope scope, Duration elapsed) throws IOException {
-        return TestSummary.of(repository, scope, elapsed, true);
+        return TestSummary.of(repository, scope, elapsed, true).text();
     }
 
     @Test
@@ -51,9 +51,59 @@ class TestSummaryTest {
         write("a/target/surefire-reports/TEST-A.xml", report);
         write("b/target/surefire-reports/TEST-B.xml", report);
         Files.setLastModifiedTime(write("b/target/surefire-reports/TEST-Old.xml", report), FileTime.fromMillis(0));
-        String text = TestSummary.of(repository, Scope.FIRST_TIER, Duration.ofSeconds(61), false);
+        String text = TestSummary.of(repository, Scope.FIRST_TIER, Duration.ofSeconds(61), false)
+                .text();
         assertTrue(text.contains(" 20.1 s  Fulcrum postal\n  02:10 min  Fulcrum runtime  FAILURE\n"), text);
         assertTrue(text.endsWith("18 tests in 1 min 1 s: 12 passed, 4 failed, 2 errors, 0 skipped. RED\n"), text);
+    }
+
+    @Test
+    void failuresOfAllModulesAreListedAlthoughMavenHasSucceeded() throws IOException {
+        write("target/test.log", """
+                [ERROR] Tests run: 3, Failures: 1, Errors: 0, Skipped: 0, Time elapsed: 1 s <<< FAILURE! -- in x.A
+                [ERROR] Tests run: 1, Failures: 1, Errors: 0, Skipped: 0, Time elapsed: 1 s <<< FAILURE! -- in x.Twice
+                """);
+        write("a/target/surefire-reports/TEST-x.A.xml", """
+                <testsuite name="x.A" tests="3" errors="0" skipped="0" failures="1">
+                  <testcase name="passes" classname="x.A" time="0.1"/>
+                  <testcase name="fails" classname="x.A" time="0.1">
+                    <failure message="expected: &lt;1&gt;&#10;more" type="T"><![CDATA[trace
+                        Suppressed: java.lang.Exception: the logs of the lab are in /r/target/lab-logs/A.fails-1
+                ]]></failure>
+                  </testcase>
+                </testsuite>
+                """);
+        write("b/target/surefire-reports/TEST-x.B.xml", """
+                <testsuite name="x.B" tests="1" errors="1" skipped="0" failures="0">
+                  <testcase name="" classname="x.B" time="0.1">
+                    <error type="java.io.IOException"><![CDATA[trace]]></error>
+                  </testcase>
+                </testsuite>
+                """);
+
+        TestSummary summary = TestSummary.of(repository, Scope.ALL, Duration.ofSeconds(61), true);
+
+        assertFalse(summary.isGreen());
+        assertEquals("""
+                Failures:
+                  x.A.fails
+                    expected: <1>
+                    the logs of the lab are in /r/target/lab-logs/A.fails-1
+                  x.B
+                    java.io.IOException
+                  x.Twice: see target/test.log
+
+                4 tests in 1 min 1 s: 2 passed, 1 failed, 1 errors, 0 skipped. RED
+                """, summary.text().substring(summary.text().indexOf("Failures:")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SUCCESS [ 20.1 s], true, true", "SUCCESS [ 20.1 s], false, false", "SKIPPED, true, false"})
+    void runIsGreenOnlyIfAllModulesAreBuilt(String result, boolean isBuilt, boolean isGreen) throws IOException {
+        write("target/test.log", "[INFO] Fulcrum views ........ " + result + "\n");
+        TestSummary summary = TestSummary.of(repository, Scope.ALL, Duration.ZERO, isBuilt);
+        assertEquals(isGreen, summary.isGreen());
+        assertEquals(isGreen, summary.text().endsWith("GREEN\n"));
     }
 
     /** This machine needs twice the time for each class. */
@@ -74,7 +124,7 @@ class TestSummaryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"FIRST_TIER, 900, false", "FIRST_TIER, 901, true", "ALL, 5400, false", "ALL, 5401, true"})
+    @CsvSource({"FIRST_TIER, 900, false", "FIRST_TIER, 901, true", "ALL, 7200, false", "ALL, 7201, true"})
     @CsvSource("SELECTION, 9000, false")
     void eachScopeHasItsOwnLimit(Scope scope, long seconds, boolean warns) throws IOException {
         assertEquals(warns, summary(scope, Duration.ofSeconds(seconds)).contains("WARNING"));
