@@ -27,15 +27,17 @@ switch_off() { # NODE
   say "$node is off"
 }
 
-sees() { seen_by "$1" 2>/dev/null | grep -qxF "$2"; } # NODE OTHER
+# Reads the whole list first. In a pipe, grep would end at its match, and the writer would then fail.
+sees() { grep -qxF "$2" <<<"$(seen_by "$1" 2>/dev/null)"; } # NODE OTHER
 
-# True if a node and all running nodes have data from each other.
+# True if a node and all running nodes of its site have data from each other. Other sites may never receive data from
+# the node: gateways report only open nodes, and only to attached sites.
 has_rejoined() { # NODE
   local other
   if runtime_exit "$1" >/dev/null; then die 1 "the runtime of $1 has ended; see $state/$1/runtime.log"; fi
   has_started "$1" || return 1
   for other in $(node_names); do
-    [ "$(runtime_state "$other")" = running ] || continue
+    [ "$(runtime_state "$other")" = running ] && [ "$(site_of "$other")" = "$(site_of "$1")" ] || continue
     sees "$1" "$other" && sees "$other" "$1" || return 1
   done
 }

@@ -195,6 +195,19 @@ class SitesTest {
         }
     }
 
+    /** The node n1 is the first gateway of site a. */
+    @SecondTier
+    @Test
+    void gatewayJoinsItsSiteAfterAPowerCutAndTheSitesSeeEachOtherAgain() throws InterruptedException {
+        try (Lab own = Lab.upWithSites("t-sites-power", "manual", "a:2", "b:2")) {
+            own.off("n1");
+            own.on("n1");
+            await("n2 sees n1", () -> LabNode.of(own, "n2").sees("n1"));
+            await("site b sees n1", () -> LabNode.of(own, "n3").sees("n1"));
+            await("n1 sees site b", () -> LabNode.of(own, "n1").sees("n3"));
+        }
+    }
+
     @Test
     void unknownSiteCannotBeDetached() {
         CommandResult result = lab.fulcrum("n1", "site", "detach", "nowhere");
