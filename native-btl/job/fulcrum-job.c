@@ -257,6 +257,7 @@ static void detach(bool nohup, const char *job_id)
 	if (relay_is_open(STDIN_FILENO))
 		relay_stop(STDIN_FILENO);
 	is_detached = true;
+	prctl(PR_SET_NAME, "fulcrum-jobwait"); /* the runtime recognizes a detached job by this name (JobConnections.java) */
 	channel_send(FRAME_DETACHED, 0, NULL, 0);
 }
 

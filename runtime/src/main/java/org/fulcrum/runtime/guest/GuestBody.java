@@ -87,7 +87,7 @@ public final class GuestBody implements LinkedBody {
         return residency.isComplete();
     }
 
-    /** Reads the stream until it ends. Afterwards the body has ended, or it waits for its home node to reconnect. */
+    /** Reads the stream until it ends. Afterwards the body has ended, or its home node has reconnected. */
     void serve() {
         home.serve();
     }

@@ -42,6 +42,9 @@ public final class JobConnections {
     /** Name of a relay whose job outlives the connection. */
     private static final String DETACHED_RELAY = "fulcrum-waiter";
 
+    /** Name of a {@code fulcrum-job} whose job outlives the connection. */
+    private static final String DETACHED_PARENT = "fulcrum-jobwait";
+
     /**
      * One end of the connection of a job.
      *
@@ -64,6 +67,13 @@ public final class JobConnections {
     private record Holder(int pid, long startTicks, String peer, int jobPid) {
         boolean runs() {
             return ProcFs.startTime(pid).equals(Optional.of(startTicks));
+        }
+
+        /** A process sets its name when it detaches. Unlike a report, the name also reaches a later runtime. */
+        boolean isDetached() {
+            return jobPid == CHILD
+                    ? hasName(pid, DETACHED_PARENT)
+                    : childrenNamed(pid, DETACHED_RELAY).findAny().isPresent();
         }
     }
 
@@ -115,8 +125,7 @@ public final class JobConnections {
             if (holder.jobPid == CHILD) {
                 livingChildren(holder.pid)
                         .forEach(job -> ties.add(new Tie(new ProcessKey(self, job), false, holder.pid)));
-            } else if (ProcFs.isAlive(holder.pid, holder.startTicks)
-                    && childrenNamed(holder.pid, DETACHED_RELAY).findAny().isEmpty()) {
+            } else if (ProcFs.isAlive(holder.pid, holder.startTicks) && !holder.isDetached()) {
                 ties.add(new Tie(
                         new ProcessKey(holder.peer, holder.jobPid),
                         true,
@@ -136,19 +145,24 @@ public final class JobConnections {
     }
 
     private static Stream<Integer> childrenNamed(int pid, String name) {
-        return livingChildren(pid).filter(child -> ProcFs.status(child, "Name").equals(Optional.of(name)));
+        return livingChildren(pid).filter(child -> hasName(child, name));
     }
 
-    /** Returns the jobs that have their caller or their home on another node. */
-    public List<ProcessKey> jobsWith(String node) {
+    private static boolean hasName(int pid, String name) {
+        return ProcFs.status(pid, "Name").equals(Optional.of(name));
+    }
+
+    /** Returns the jobs that have their caller or their home on another node, and end if the connection is cut. */
+    public List<ProcessKey> jobsEndingWith(String node) {
         return holders(node)
+                .filter(holder -> !holder.isDetached())
                 .flatMap(holder -> holder.jobPid == CHILD
                         ? livingChildren(holder.pid).map(child -> new ProcessKey(self, child))
                         : Stream.of(new ProcessKey(node, holder.jobPid)))
                 .toList();
     }
 
-    /** Cuts the connections of these jobs. Each {@code fulcrum-job} then kills its job, unless it is detached. */
+    /** Cuts the connections with a node. Each {@code fulcrum-job} then kills its job, unless it is detached. */
     public void cut(String node) {
         holders(node)
                 .flatMap(holder -> holder.jobPid == CHILD ? Stream.of(holder.pid) : withRelay(holder.pid))

@@ -2,9 +2,6 @@ package org.fulcrum.runtime.sim;
 
 /** Watches the runs of a simulation. Several threads may call it. */
 public interface RunObserver {
-    /** An observer that measures and shows nothing. */
-    RunObserver NONE = () -> 0;
-
     /** Returns a clock in nanoseconds, for measuring the time of decisions; always 0 to measure nothing. */
     long nanos();
 

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.home;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +31,18 @@ class ResultStoreTest {
             assertEquals(CallState.NEW, store.placeOf(SLOT).stateOf(CALL + 1));
             assertEquals(CallState.NEW, store.placeOf(SLOT - 1).stateOf(CALL));
             return store.placeOf(SLOT).stateOf(CALL);
+        }
+    }
+
+    @Test
+    void nextRuntimeKnowsThatDescriptorsMayWaitInASocket() throws IOException {
+        Path file = directory.resolve("results");
+        try (ResultStore store = new ResultStore(file, SLOT + 1)) {
+            assertFalse(store.hasHiddenSharing());
+            new PrivateOffsets(1, store).markAllShared();
+        }
+        try (ResultStore store = new ResultStore(file, SLOT + 1)) {
+            assertTrue(store.hasHiddenSharing());
         }
     }
 

@@ -17,7 +17,7 @@ class PaperTable3Test {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void withMigrationEveryRowIsWithinOnePercentOfTheOptimum(long seed) {
-        List<Experiment.Row> rows = Experiment.rows(Experiment.builtInScenario("table3"), seed, RunObserver.NONE)
+        List<Experiment.Row> rows = Experiment.rows(Experiment.builtInScenario("table3"), seed, () -> 0)
                 .rows();
         for (int i = 0; i < OPTIMAL_SECONDS.size(); i++) {
             Experiment.Row row = rows.get(i);

@@ -11,6 +11,8 @@ import org.fulcrum.runtime.input.InvalidLineException;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
+    private static final RunObserver NO_OBSERVER = () -> 0;
+
     private static final List<String> OTHER_POLICIES = List.of("none", "round-robin", "least-loaded", "power-of-two");
 
     private static Outcome run(String scenario, String policy, long seed) {
@@ -24,8 +26,8 @@ class SimulationTest {
     @Test
     void sameSeedGivesSameResult() {
         assertEquals(
-                Experiment.runRandom("ours", 7, Parameters.DEFAULT, RunObserver.NONE),
-                Experiment.runRandom("ours", 7, Parameters.DEFAULT, RunObserver.NONE));
+                Experiment.runRandom("ours", 7, Parameters.DEFAULT, NO_OBSERVER),
+                Experiment.runRandom("ours", 7, Parameters.DEFAULT, NO_OBSERVER));
         assertEquals(run("sites", "ours", 3).log(), run("sites", "ours", 3).log());
     }
 
@@ -106,11 +108,11 @@ class SimulationTest {
     /** docs/simulator.md has the results of a larger run with 3,000 scenarios. */
     @Test
     void fulcrumPolicyIsBestInRandomScenarios() {
-        Experiment.PolicySummary ours = Experiment.summarize("ours", 1, 60, Parameters.DEFAULT, RunObserver.NONE);
+        Experiment.PolicySummary ours = Experiment.summarize("ours", 1, 60, Parameters.DEFAULT, NO_OBSERVER);
         assertTrue(ours.relativeMean() < 1.1 && ours.relativeWorst() < 1.5, ours::toString);
         assertTrue(ours.movesForProcess() < 0.5, ours::toString);
         for (String policy : OTHER_POLICIES) {
-            Experiment.PolicySummary other = Experiment.summarize(policy, 1, 60, Parameters.DEFAULT, RunObserver.NONE);
+            Experiment.PolicySummary other = Experiment.summarize(policy, 1, 60, Parameters.DEFAULT, NO_OBSERVER);
             assertTrue(ours.relativeMean() < other.relativeMean(), () -> ours + " " + other);
             assertTrue(ours.relativeWorst() < other.relativeWorst(), () -> ours + " " + other);
         }
@@ -122,7 +124,7 @@ class SimulationTest {
      */
     @Test
     void processesLeaveThrashingNodes() {
-        assertTrue(Experiment.runRandom("ours", 1143, Parameters.DEFAULT, RunObserver.NONE)
+        assertTrue(Experiment.runRandom("ours", 1143, Parameters.DEFAULT, NO_OBSERVER)
                         .relativeSlowdown()
                 < 2);
     }

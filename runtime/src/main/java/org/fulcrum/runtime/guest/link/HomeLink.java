@@ -122,7 +122,7 @@ public final class HomeLink {
         return requests;
     }
 
-    /** Reads the first stream until it ends. */
+    /** Reads the first stream until it ends. If the body runs then, also waits for the reconnect timeout. */
     public void serve() {
         read(stream, reader, FIRST_CONNECTION);
     }
@@ -153,16 +153,16 @@ public final class HomeLink {
                         guest.key(),
                         cause,
                         ActiveTimeouts.get().reconnect().toSeconds());
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("reconnect timeout " + guest.key())
-                        .start(() -> awaitReconnect(source, connectionNumber));
+                awaitReconnect(source, connectionNumber);
             }
             case NOTHING -> {}
         }
     }
 
-    /** Waits until the timeout expires. A forbidden home node cannot reconnect, so its body ends at once. */
+    /**
+     * Waits until the timeout expires. A forbidden home node cannot reconnect, so its body ends at once. Runs on the
+     * thread of the lost stream, because a full node may be unable to start another thread.
+     */
     private void awaitReconnect(FrameStream lost, long lostConnection) {
         CountDownLatch forbidden = new CountDownLatch(1);
         try (PeerWatches.Watch _ = server.whenForbidden(lost, forbidden::countDown)) {

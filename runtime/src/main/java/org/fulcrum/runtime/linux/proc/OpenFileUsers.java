@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux.proc;
 
 import static org.fulcrum.runtime.abi.FileControl.KCMP_FILE;
+import static org.fulcrum.runtime.abi.FileControl.KCMP_FILES;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -22,7 +23,7 @@ public final class OpenFileUsers {
 
     /**
      * Returns whether no other process but this runtime has the open file of a descriptor. Returns false if that is
-     * uncertain. Makes one call per descriptor on this node.
+     * uncertain. Makes one call per descriptor and per thread on this node.
      */
     public static boolean isOnlyUser(int pid, int fd) {
         Set<Integer> checked =
@@ -45,19 +46,27 @@ public final class OpenFileUsers {
         }
     }
 
-    private static boolean mayShare(int pid, int fd, int other) throws IOException {
-        for (int otherFd : descriptorsOf(other)) {
-            long order = Kernel.call(Nr.KCMP, pid, other, KCMP_FILE, fd, otherFd, 0);
-            if (order <= 0 && order != -Errno.EBADF && order != -Errno.ESRCH) {
-                return true;
+    /** Checks each table of descriptors in another process. Its first thread may have ended, or have its own table. */
+    static boolean mayShare(int pid, int fd, int other) throws IOException {
+        int checkedThread = 0;
+        for (int thread : numbersIn(other, "task")) {
+            if (checkedThread != 0 && Kernel.call(Nr.KCMP, checkedThread, thread, KCMP_FILES, 0, 0, 0) == 0) {
+                continue;
+            }
+            checkedThread = thread;
+            for (int otherFd : numbersIn(other, "task/" + thread + "/fd")) {
+                long order = Kernel.call(Nr.KCMP, pid, thread, KCMP_FILE, fd, otherFd, 0);
+                if (order <= 0 && order != -Errno.EBADF && order != -Errno.ESRCH) {
+                    return true;
+                }
             }
         }
         return false;
     }
 
-    private static List<Integer> descriptorsOf(int pid) throws IOException {
+    private static List<Integer> numbersIn(int pid, String directory) throws IOException {
         try {
-            return ProcFs.numbersIn(ProcFs.path(pid, "fd"));
+            return ProcFs.numbersIn(ProcFs.path(pid, directory));
         } catch (NoSuchFileException ended) {
             return List.of();
         }

@@ -1,11 +1,12 @@
 package org.fulcrum.runtime.linux.sys;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
@@ -16,6 +17,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  */
 public final class ChildProcesses {
     private static final ReentrantReadWriteLock LOCK = new ReentrantReadWriteLock();
+    private static final long POLL_MILLIS = 5;
 
     private ChildProcesses() {}
 
@@ -32,17 +34,33 @@ public final class ChildProcesses {
     /** The exit status and the standard output of a child process. */
     public record Result(int status, String output) {}
 
-    /** Runs a command without input. If it has not ended in time, kills it and returns empty. */
+    /**
+     * Runs a command without input. If it has not ended in time, kills it with its descendants and returns empty. Never
+     * blocks in a read, because a descendant or a process that cannot be killed may keep the pipe open.
+     */
     public static Optional<Result> run(ProcessBuilder builder, Duration timeout) throws IOException {
         Process process = start(builder);
-        CompletableFuture<Boolean> isInTime = process.onExit()
-                .thenApply(_ -> true)
-                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((_, _) -> process.toHandle().destroyForcibly());
+        long deadline = System.nanoTime() + timeout.toNanos();
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
         try (InputStream in = process.getInputStream()) {
             process.getOutputStream().close();
-            String output = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            return isInTime.join() ? Optional.of(new Result(process.exitValue(), output)) : Optional.empty();
+            do {
+                boolean hasEnded = process.waitFor(in.available() > 0 ? 0 : POLL_MILLIS, TimeUnit.MILLISECONDS);
+                output.writeBytes(in.readNBytes(in.available()));
+                if (hasEnded) {
+                    return Optional.of(new Result(process.exitValue(), output.toString(StandardCharsets.UTF_8)));
+                }
+            } while (System.nanoTime() - deadline < 0);
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while " + builder.command().getFirst() + " ran", e);
+        } finally {
+            if (process.isAlive()) {
+                List<ProcessHandle> descendants = process.descendants().toList();
+                process.toHandle().destroyForcibly();
+                descendants.forEach(ProcessHandle::destroyForcibly);
+            }
         }
     }
 

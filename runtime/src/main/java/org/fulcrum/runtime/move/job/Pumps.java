@@ -36,6 +36,7 @@ final class Pumps {
 
     private final RecordFiles<PumpRecord> files;
     private final Map<ProcessId, PumpRecord> byProcess = new ConcurrentHashMap<>();
+    private final Map<PumpRecord, Runnable> reconnectsOfAbandoned = new ConcurrentHashMap<>();
 
     /** The relays of a job, and the replacements of its pipes by their keys. */
     record Snapshot(List<Relay> relays, Map<String, OpenFile.Content> contentByPipe) {}
@@ -104,6 +105,22 @@ final class Pumps {
         }
     }
 
+    /**
+     * Frees an ended job from a caller that does not answer. The pump writes the rest to the job's output file, and
+     * ends. If the caller returns, {@link #flush} runs {@code reconnect}, so that the pump there ends too.
+     */
+    void abandon(PumpRecord record, Runnable reconnect) {
+        LOG.warn(
+                LogEvent.NETWORK_ERROR,
+                "ending a relay of the ended job {}, because {} does not answer; output goes to the job's output file",
+                record.jobId(),
+                record.node());
+        reconnectsOfAbandoned.put(record, reconnect);
+        try (Pump pump = new Pump(record.process())) {
+            pump.order(Pump.Order.GONE);
+        }
+    }
+
     private static Optional<Pump.State> stateOf(PumpRecord record, Pump pump) {
         synchronized (record) {
             return pump.state();
@@ -140,6 +157,11 @@ final class Pumps {
 
     /** Waits until the caller of an ended job has its output so far, and the input that the job has not read. */
     void flush(String jobId, BooleanSupplier callerWaits) {
+        reconnectsOfAbandoned.forEach((record, reconnect) -> {
+            if (record.jobId().equals(jobId) && reconnectsOfAbandoned.remove(record, reconnect)) {
+                reconnect.run();
+            }
+        });
         for (PumpRecord record : atJob(jobId)) {
             try (Pump pump = new Pump(record.process())) {
                 pump.order(Pump.Order.STOP);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -20,12 +21,33 @@ final class RelayLink {
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(20);
     private static final int EXIT_TIMEOUT_MILLIS = 1_000;
 
+    /** After the end of its job, a relay waits this long for the caller's node. */
+    private static final Duration CALLER_TIMEOUT = Duration.ofHours(24);
+
     private final JobContext context;
     private final Handovers handovers;
     private final Pumps pumps;
     private final Map<String, Service> servicesByRelay = new ConcurrentHashMap<>();
 
     private record Service(JobLink link, CompletableFuture<Boolean> end) {}
+
+    /** Decides how long a relay tries to reach its caller. Used by one thread. */
+    static final class Retries {
+        private OptionalLong deadlineNanos = OptionalLong.empty();
+
+        void noteConnection() {
+            deadlineNanos = OptionalLong.empty();
+        }
+
+        boolean continuesAfterFailure(boolean jobRuns, long nowNanos) {
+            if (jobRuns) {
+                return true;
+            }
+            long deadline = deadlineNanos.orElse(nowNanos + CALLER_TIMEOUT.toNanos());
+            deadlineNanos = OptionalLong.of(deadline);
+            return nowNanos - deadline < 0;
+        }
+    }
 
     RelayLink(JobContext context, Handovers handovers) {
         this.context = context;
@@ -36,17 +58,20 @@ final class RelayLink {
     /** Starts one thread per pump of a job that has arrived. */
     void connect(MoveRecord arrival) {
         pumps.find(pump -> pump.isAtJob() && pump.moveId().equals(arrival.moveId()))
-                .forEach(pump -> Thread.ofPlatform()
-                        .daemon()
-                        .name("relay " + pump.relayId())
-                        .start(() -> run(pump)));
+                .forEach(pump -> start(pump, arrival.firstProcess()));
     }
 
-    private void run(PumpRecord record) {
+    private void start(PumpRecord record, ProcessId job) {
+        Thread.ofPlatform().daemon().name("relay " + record.relayId()).start(() -> run(record, job));
+    }
+
+    private void run(PumpRecord record, ProcessId job) {
+        Retries retries = new Retries();
         while (pumps.has(record.process())) {
             try {
                 requireSettledJob(record);
                 try (JobLink link = context.connect(record.node())) {
+                    retries.noteConnection();
                     link.send(new JobMessage.Connect(record.relayId()));
                     carry(link, Optional.of(record));
                 }
@@ -54,6 +79,10 @@ final class RelayLink {
                 pumps.drop(record::equals);
             } catch (IOException | RuntimeException e) {
                 LOG.debug("relay {} cannot reach {}: {}", record.relayId(), record.node(), e.getMessage());
+                if (!retries.continuesAfterFailure(job.isAlive(), System.nanoTime())) {
+                    pumps.abandon(record, () -> start(record, job));
+                    return;
+                }
                 LockSupport.parkNanos(RETRY_NANOS);
             }
         }

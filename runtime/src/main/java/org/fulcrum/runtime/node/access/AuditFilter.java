@@ -17,9 +17,6 @@ import java.util.stream.Stream;
  * @param actions actions as the log spells them
  */
 public record AuditFilter(Instant since, Instant until, Set<String> users, Set<String> nodes, Set<String> actions) {
-    /** The filter that selects all lines. */
-    public static final AuditFilter ALL = new AuditFilter(Instant.MIN, Instant.MAX, Set.of(), Set.of(), Set.of());
-
     boolean selects(JsonObject event) {
         return has(actions, Stream.of(text(event, "action")))
                 && has(users, Stream.of(text(event, "caller"), text(event, "owner")))

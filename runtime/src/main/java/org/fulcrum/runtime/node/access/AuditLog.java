@@ -41,6 +41,9 @@ public final class AuditLog {
     /** Max number of events that {@link #latest} returns. */
     public static final int MAX_EVENTS = 1000;
 
+    /** Every local user may search the log. So a caller below the role operator can search only this many MiB. */
+    public static final int MAX_USER_SEARCH_MIB = 4;
+
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
     private static final int VERSION = 1;
     private static final long FILE_BYTES = 16L * 1024 * 1024;
@@ -52,8 +55,13 @@ public final class AuditLog {
     /** Earlier releases have appended an event to a line that was cut off. */
     private static final Pattern EVENT_START = Pattern.compile("(?=\\{\"version\":\\d+,\"time\":\")");
 
-    /** Events, the number of damaged lines among them, and whether older events were left out. */
-    public record Excerpt(List<JsonObject> events, int damagedLines, boolean hasMore) {}
+    /**
+     * The result of a search.
+     *
+     * @param hasMore whether an older event was found and left out
+     * @param isCutShort whether the search has ended at {@link AuditLog#MAX_USER_SEARCH_MIB}
+     */
+    public record Excerpt(List<JsonObject> events, int damagedLines, boolean hasMore, boolean isCutShort) {}
 
     private final Path file;
     private final long maxBytes;
@@ -146,18 +154,23 @@ public final class AuditLog {
 
     /**
      * Returns the latest events that a filter selects, the oldest event first. Operators and administrators see all
-     * events. Other callers see their own requests and those for their programs.
+     * events. Other callers see their own requests and those for their programs, within the newest 4 MiB.
      */
     public Excerpt latest(int count, Caller reader, AuditFilter filter) throws IOException {
         String name = PlainText.ofJson(new JsonPrimitive(reader.name()).toString());
         boolean seesAll = reader.role().includes(Role.OPERATOR);
         List<JsonObject> events = new ArrayList<>();
         int damagedLines = 0;
+        long bytesLeft = seesAll ? Long.MAX_VALUE : (long) MAX_USER_SEARCH_MIB << 20;
         for (Path part : filesSince(filter.since())) {
             try (ReverseLines lines = new ReverseLines(part)) {
                 while (lines.hasNext()) {
-                    for (String line :
-                            List.of(EVENT_START.split(lines.next(), -1)).reversed()) {
+                    String text = lines.next();
+                    bytesLeft -= text.length() + 1L;
+                    if (bytesLeft < 0) {
+                        return new Excerpt(events.reversed(), damagedLines, false, true);
+                    }
+                    for (String line : List.of(EVENT_START.split(text, -1)).reversed()) {
                         // Quotes within values are escaped, so only the real fields can match.
                         if (line.isBlank()
                                 || !seesAll
@@ -170,13 +183,13 @@ public final class AuditLog {
                         event.filter(filter::selects).ifPresent(events::add);
                         if (events.size() > Math.min(count, MAX_EVENTS)) {
                             return new Excerpt(
-                                    events.subList(0, events.size() - 1).reversed(), damagedLines, true);
+                                    events.subList(0, events.size() - 1).reversed(), damagedLines, true, false);
                         }
                     }
                 }
             }
         }
-        return new Excerpt(events.reversed(), damagedLines, false);
+        return new Excerpt(events.reversed(), damagedLines, false, false);
     }
 
     /**

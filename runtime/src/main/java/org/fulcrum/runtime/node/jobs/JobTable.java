@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.linux.sys.DurableFiles;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.job.Job;
@@ -48,7 +49,7 @@ final class JobTable {
                 read();
             }
         } catch (IOException failed) {
-            LOG.error(LogEvent.FILE_ERROR, "cannot read {}, starting without jobs: {}", file, failed.toString());
+            LOG.error(LogEvent.FILE_ERROR, "cannot read {}, starting without jobs: {}", file, TextFile.cause(failed));
         }
         rewrite();
     }
@@ -151,7 +152,10 @@ final class JobTable {
     private synchronized void markIncomplete(IOException cause) {
         if (!incomplete) {
             LOG.error(
-                    LogEvent.FILE_ERROR, "cannot write {}, so a restart would forget jobs: {}", file, cause.toString());
+                    LogEvent.FILE_ERROR,
+                    "cannot write {}, so a restart would forget jobs: {}",
+                    file,
+                    TextFile.cause(cause));
         }
         incomplete = true;
     }

@@ -54,7 +54,7 @@ public final class ForbiddenNodes {
         Stream<ProcessKey> guests = engine.guests().stream()
                 .map(Engine.GuestProcess::key)
                 .filter(key -> key.home().equals(node));
-        return Stream.of(away, guests, jobs.jobsWith(node).stream())
+        return Stream.of(away, guests, jobs.jobsEndingWith(node).stream())
                 .flatMap(keys -> keys)
                 .toList();
     }

@@ -165,6 +165,12 @@ record SecurityVerbs(ClusterOperator.MemberParts member, AuditLog auditLog) {
                 LocalReplies.addWarning(
                         answer, "damaged lines of the audit log are left out: " + excerpt.damagedLines());
             }
+            if (excerpt.isCutShort()) {
+                LocalReplies.addWarning(
+                        answer,
+                        "only the newest " + AuditLog.MAX_USER_SEARCH_MIB
+                                + " MiB of the audit log were searched; older lines require the role operator");
+            }
             return answer;
         } catch (IOException unreadable) {
             throw new OperatorException("internal", "cannot read the audit log: " + TextFile.cause(unreadable));

@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AuditLogTest {
     private static final Caller ROOT = new Caller("root", Role.ADMIN, "n1", 0);
     private static final Caller ANN = new Caller("ann", Role.OWNER, "n1", 1000);
+    private static final AuditFilter ALL = new AuditFilter(Instant.MIN, Instant.MAX, Set.of(), Set.of(), Set.of());
 
     private final Path file;
     private final AuditLog log;
@@ -43,7 +45,7 @@ class AuditLogTest {
     }
 
     private List<String> details(int count, Caller reader) throws IOException {
-        return log.latest(count, reader, AuditFilter.ALL).events().stream()
+        return log.latest(count, reader, ALL).events().stream()
                 .map(event -> event.get("detail").getAsString())
                 .toList();
     }
@@ -55,7 +57,7 @@ class AuditLogTest {
         assertTrue(Files.readString(file).matches("[ -~]*\n"), Files.readString(file));
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         assertEquals(List.of(detail), details(5, ROOT));
-        assertTrue(log.latest(1, ROOT, AuditFilter.ALL)
+        assertTrue(log.latest(1, ROOT, ALL)
                 .events()
                 .getFirst()
                 .get("time")
@@ -92,7 +94,7 @@ class AuditLogTest {
         add(ROOT, "ann", "second");
 
         assertEquals(List.of("glued", "second"), details(9, ROOT));
-        assertEquals(2, log.latest(9, ROOT, AuditFilter.ALL).damagedLines());
+        assertEquals(2, log.latest(9, ROOT, ALL).damagedLines());
         assertEquals(3, Files.readAllLines(file).size());
     }
 
@@ -121,6 +123,20 @@ class AuditLogTest {
     }
 
     @Test
+    void ownerSearchesOnlyTheNewestLinesAndLearnsThat() throws IOException {
+        add(ANN, "ann", "old");
+        assertFalse(log.latest(9, ANN, ALL).isCutShort());
+        String other = "{\"caller\":\"bob\",\"detail\":\"" + "x".repeat(1024) + "\"}\n";
+        Files.writeString(file, other.repeat(AuditLog.MAX_USER_SEARCH_MIB * 1024), StandardOpenOption.APPEND);
+        add(ANN, "ann", "new");
+
+        assertEquals(List.of("new"), details(9, ANN));
+        assertTrue(log.latest(9, ANN, ALL).isCutShort());
+        AuditFilter ofAnn = new AuditFilter(Instant.MIN, Instant.MAX, Set.of("ann"), Set.of(), Set.of());
+        assertEquals(2, log.latest(9, ROOT, ofAnn).events().size());
+    }
+
+    @Test
     void linesAcrossBlocksAreReadWhole() throws IOException {
         AuditLog large = AuditLog.in(file);
         Files.write(
@@ -130,7 +146,7 @@ class AuditLogTest {
                         .toList());
         assertEquals(
                 Files.readAllLines(file),
-                large.latest(1000, ROOT, AuditFilter.ALL).events().stream()
+                large.latest(1000, ROOT, ALL).events().stream()
                         .map(JsonObject::toString)
                         .toList());
     }
