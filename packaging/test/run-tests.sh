@@ -3,7 +3,7 @@
 
 readonly test_usage='usage: ./fulcrum test [--all] [--near | --upgrade] [--seed N] [MAVEN-OPTIONS…]
 
-  without options  the first tier: all unit and window tests and a lab test of each feature, with fixed seeds
+  without options  the first tier: the quick unit and window tests and a lab test of each feature, with fixed seeds
   --all            both tiers at full size, with a random seed; after a failed run, with the seed of that run
   --near           only the test classes near the uncommitted changes, or near the last commit
   --upgrade        only the upgrade of a lab of the previous release while programs run
@@ -95,8 +95,14 @@ choose_near_tests() {
   say "tests near the change: $(tr ',' '\n' <<<"${near#*$'\n'}" | sed 's/.*\.//' | xargs)"
 }
 
+# Checks the format of the sources with the processor time that the build leaves idle. Must run in the background.
+check_format() {
+  renice -n 19 -p "$BASHPID" || true
+  run_maven com.diffplug.spotless:spotless-maven-plugin:check "${maven_options[@]}"
+}
+
 run_tests() { # ARGUMENTS…
-  local status=0 scope=FIRST_TIER tests='the first tier of tests' started
+  local status=0 scope=FIRST_TIER tests='the first tier of tests' started format_check
   read_test_options "$@"
   need_root test
   [ "$all_tests" != yes ] || package_lists+=("$repository/packaging/test/apt-packages.txt")
@@ -117,13 +123,19 @@ run_tests() { # ARGUMENTS…
   rm -f "$logs/class-times.txt"
   touch "$logs/test.started"
   say "running $tests${seed:+ with the seed $seed}; the complete log is $logs/test.log"
+  check_format >"$logs/format.log" 2>&1 </dev/null &
+  format_check=$!
   # After a failed test, Maven would skip all later modules and classes. So the summary finds the failures instead.
-  run_maven verify -Plab,window --fail-at-end -Dmaven.test.failure.ignore=true -Ddisplay.prefix="$display_prefix" \
-    -Dfulcrum.test.times="$logs/class-times.txt" ${all_tests:+-Dfulcrum.test.all=true} \
+  run_maven verify -Plab,window --fail-at-end -Dmaven.test.failure.ignore=true -Dspotless.check.skip=true \
+    -Ddisplay.prefix="$display_prefix" -Dfulcrum.test.times="$logs/class-times.txt" ${all_tests:+-Dfulcrum.test.all=true} \
     ${seed:+"-Dfulcrum.test.seed=$seed"} "${maven_options[@]}" 2>&1 | tee "$logs/test.log" |
     { grep --line-buffered -E 'Building Fulcrum|Tests run:.* in |WARNING.*\.java|ERROR|BUILD' || true; } || status=1
   # Each module accepts a name that matches none of its tests, so Maven does not notice a misspelt name.
   if [ "$status" -eq 0 ] && [ ! -s "$logs/class-times.txt" ]; then die 2 'no test matches the selection'; fi
+  if ! wait "$format_check"; then
+    status=1
+    { grep ERROR "$logs/format.log" || tail "$logs/format.log"; } | tee -a "$logs/test.log"
+  fi
   "$java_home/bin/java" "$test_tools/summary/TestSummary.java" "$repository" "$scope" $((SECONDS - started)) "$status" ||
     status=1
   remember_seed "$scope" "$status"

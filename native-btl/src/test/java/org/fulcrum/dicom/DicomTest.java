@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
@@ -122,12 +123,14 @@ class DicomTest {
     }
 
     /** Each process sleeps until the others answer. If it is not notified of a message, it sleeps forever. */
+    @SecondTier
     @RepeatedTest(2)
     void sleepingReceiversAreWokenWhileAllProcessesAreMoved(RepetitionInfo repetition) throws Exception {
         storm(ANSWERED_MESSAGES, 1, repetition);
     }
 
     /** The messages are longer than a ring, so a move can happen between any two of their parts. */
+    @SecondTier
     @RepeatedTest(2)
     void longMessagesArriveWhileAllProcessesAreMoved(RepetitionInfo repetition) throws Exception {
         storm(LONG_MESSAGES, 0, repetition);

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.fulcrum.openmpi.Mpirun.Run;
+import org.fulcrum.testing.SecondTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +68,7 @@ class BadInputTest {
         mpirun().close();
     }
 
+    @SecondTier
     @Test
     void senderWaitsWhileReceiverIsStopped() throws Exception {
         RankMailbox receiver = startJob(MANY_MESSAGES);
@@ -90,6 +92,7 @@ class BadInputTest {
     }
 
     /** Either rank can detect the invalid counter first. So only the common beginning of their errors is checked. */
+    @SecondTier
     @Test
     void invalidCounterEndsTheJob() throws Exception {
         startJob(ENDLESS_MESSAGES).overwriteTail();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.fulcrum.openmpi.Mpirun.Run;
+import org.fulcrum.testing.SecondTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,6 +159,7 @@ class OdlsTest {
         assertEquals(List.of("0 --no-auto -- true", "0 --no-auto -- true"), log());
     }
 
+    @SecondTier
     @Test
     void eachProgramOfAJobIsWrapped() throws Exception {
         Run run = wrapped("--oversubscribe", "-n", "1", "echo", "a", ":", "-n", "2", "printf", "b\\n");
@@ -169,6 +171,7 @@ class OdlsTest {
      * Turns off the threads with which Open MPI starts 32 or more ranks. With these threads, Open MPI 4.1 can wait
      * forever for a rank that ends immediately.
      */
+    @SecondTier
     @Test
     void manyRanksAreWrappedOnceEach() throws Exception {
         Run run = wrapped("--mca", "odls_base_num_threads", "0", "--oversubscribe", "-n", "40", "echo", "ran");
@@ -194,6 +197,7 @@ class OdlsTest {
         assertEquals(List.of("0" + words, "1" + words, "2" + words), log());
     }
 
+    @SecondTier
     @Test
     void spawnedRanksAreWrappedToo() throws Exception {
         Run compiled =

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.openmpi.Mpirun.Run;
+import org.fulcrum.testing.SecondTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,6 +142,7 @@ class RasTest {
         assertTrue(run.errors().contains("refused: all nodes are \\\"draining\\\""), run::toString);
     }
 
+    @SecondTier
     @Test
     void jobRunsAfterTimeoutWhenNodeDoesNotAnswer() throws Exception {
         mpirun().startNode("{\"ok\":true,\"hosts\":\"n3:4\"}");
@@ -206,6 +208,7 @@ class RasTest {
         assertTrue(run.errors().contains("refused: ?[2J?"), run::toString);
     }
 
+    @SecondTier
     @Test
     void maxNumberAndMaxLengthOfHostsAreAccepted() throws Exception {
         String longest = "n".repeat(255);

@@ -119,6 +119,7 @@ class PlacementTest {
     }
 
     /** Two programs without {@code --best} stay at home. With the other six programs, each node gets two. */
+    @SecondTier
     @Test
     void programsStartedWithBestSpreadOverAllNodes() {
         startPrograms(2, "");

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -143,6 +144,7 @@ class SelfServiceTest {
         }
     }
 
+    @SecondTier
     @Test
     void otherThreadsCanSendRequestsDuringMoves() throws IOException {
         try (Asker asker = new Asker()) {
@@ -151,6 +153,7 @@ class SelfServiceTest {
     }
 
     /** The child need not wait until the node has noticed its start. */
+    @SecondTier
     @Test
     void newChildCanMoveItselfImmediately() throws IOException {
         try (Asker asker = new Asker()) {
@@ -160,6 +163,7 @@ class SelfServiceTest {
         }
     }
 
+    @SecondTier
     @Test
     void programJoinsAnotherProgramOnItsNode() throws IOException {
         try (Asker first = new Asker();

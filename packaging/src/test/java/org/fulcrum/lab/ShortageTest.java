@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** Paper, section 4.5: a node has less memory than its programs need, and swap space on a disk. */
+@SecondTier
 @Tag("lab")
 @Tag("runtime.core.balance")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -126,7 +127,6 @@ class ShortageTest {
      * Moves a program on request. Swapped pages must move like resident pages, and must be reported as memory of the
      * program.
      */
-    @SecondTier
     @Test
     void swappedPagesMoveWithTheirProgram() {
         startPrograms(2);

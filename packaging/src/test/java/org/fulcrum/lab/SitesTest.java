@@ -153,6 +153,7 @@ class SitesTest {
         }
     }
 
+    @SecondTier
     @Test
     void guestLeavesWhenItsSiteIsNoLongerAPartner() throws IOException, InterruptedException {
         Program guest = startProgram("n1", "--no-auto --other-clusters");

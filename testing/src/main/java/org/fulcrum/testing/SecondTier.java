@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks a lab test that runs only under {@code ./fulcrum test --all}, or when it is selected by name. Its feature must
+ * Marks a slow test that runs only under {@code ./fulcrum test --all}, or when it is selected by name. Its feature must
  * have another test in the first tier.
  */
 @Tag("second-tier")

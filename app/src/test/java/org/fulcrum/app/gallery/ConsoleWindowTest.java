@@ -17,6 +17,7 @@ import javafx.scene.input.MouseButton;
 import javafx.stage.Stage;
 import org.fulcrum.app.ConsoleContent;
 import org.fulcrum.app.WindowCommands;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.views.Display;
 import org.fulcrum.views.Windows;
@@ -80,6 +81,7 @@ class ConsoleWindowTest {
         saveScreenshot(robot, scene, "notice-" + theme.lowerCaseName());
     }
 
+    @SecondTier
     @ParameterizedTest
     @MethodSource("themes")
     void theNodeChooserShowsAllPreflightResults(Theme theme, FxRobot robot) throws TimeoutException, IOException {
@@ -92,6 +94,7 @@ class ConsoleWindowTest {
         robot.type(KeyCode.ESCAPE);
     }
 
+    @SecondTier
     @ParameterizedTest
     @MethodSource("themes")
     void theProcessTableListsAndFiltersProcesses(Theme theme, FxRobot robot) throws TimeoutException, IOException {
@@ -106,6 +109,7 @@ class ConsoleWindowTest {
         until(() -> robot.lookup("#card-n1").tryQuery().isPresent());
     }
 
+    @SecondTier
     @ParameterizedTest
     @MethodSource("themes")
     void theDrainPaneShowsTheDrainPlan(Theme theme, FxRobot robot) throws TimeoutException, IOException {
@@ -120,6 +124,7 @@ class ConsoleWindowTest {
         until(() -> robot.lookup("#card-n2").query().isFocused());
     }
 
+    @SecondTier
     @ParameterizedTest
     @MethodSource("themes")
     void decisionsShowTheirReasons(Theme theme, FxRobot robot) throws TimeoutException, IOException {
@@ -131,6 +136,7 @@ class ConsoleWindowTest {
         saveScreenshot(robot, scene, "decisions-" + theme.lowerCaseName());
     }
 
+    @SecondTier
     @ParameterizedTest
     @MethodSource("themes")
     void thePolicyScreenShowsTheCurrentPolicy(Theme theme, FxRobot robot) throws TimeoutException, IOException {

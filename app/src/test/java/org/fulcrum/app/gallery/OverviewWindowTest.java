@@ -25,6 +25,7 @@ import org.fulcrum.app.ConsolePreferences;
 import org.fulcrum.app.ConsoleWindows;
 import org.fulcrum.app.MemoryPreferences;
 import org.fulcrum.app.WindowSize;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.views.Display;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.Theme;
@@ -71,6 +72,7 @@ class OverviewWindowTest {
         });
     }
 
+    @SecondTier
     @Test
     void aLongListOfSeedsLeavesTheFiguresOfTheStatusLineWhole(FxRobot robot) throws TimeoutException {
         until(() -> robot.lookup("#status-members .text")
@@ -94,6 +96,7 @@ class OverviewWindowTest {
         until(() -> hasPseudoClass(robot, "#card-node3", "dead"));
     }
 
+    @SecondTier
     @Test
     void aLongTooltipWraps(FxRobot robot) throws TimeoutException {
         Label connection = robot.lookup("#status-connection").queryAs(Label.class);
@@ -103,6 +106,7 @@ class OverviewWindowTest {
         robot.interact(tooltip::hide);
     }
 
+    @SecondTier
     @Test
     void theZoomButtonsChangeBetweenCardsAndTiles(FxRobot robot) throws TimeoutException, IOException {
         robot.clickOn("#zoom-out");
@@ -145,6 +149,7 @@ class OverviewWindowTest {
                 .isPresent());
     }
 
+    @SecondTier
     @Test
     void rowsThatNeedAttentionStayUnderThePointer(FxRobot robot) throws TimeoutException {
         robot.moveTo("#attention-memory-node7");
@@ -160,6 +165,7 @@ class OverviewWindowTest {
         until(() -> robot.lookup("#attention-dead-node3").tryQuery().isEmpty());
     }
 
+    @SecondTier
     @Test
     void controlAndPlusEnlargesTheTextAndControlAndZeroRestoresIt(FxRobot robot) throws TimeoutException {
         robot.clickOn("#figure-nodes");

@@ -93,6 +93,7 @@ class BrokenStepsTest {
         return TestRun.quickOrFull(List.of(HostFaultPoint.SOURCE_CAPTURED), List.of(HostFaultPoint.values()));
     }
 
+    @SecondTier
     @ParameterizedTest
     @MethodSource("stepsOnHosts")
     void programContinuesWhenStepThrowsOnHost(HostFaultPoint point) throws IOException {

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Kills the runtime of the home node while mirrors execute calls for a program that is away. A call that ends before
  * the next runtime is running must not be executed again by that runtime.
  */
+@SecondTier
 @ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
@@ -134,7 +135,6 @@ class ExactlyOnceTest {
     }
 
     @Test
-    @SecondTier
     void readIsExecutedOnceWhenHomeRuntimeIsKilled() throws IOException, InterruptedException {
         Path pidFile = home.file("/tmp/reader.pid");
         lab.exec("n1", "mkfifo", "/tmp/in").requireSuccess();
@@ -190,7 +190,6 @@ class ExactlyOnceTest {
      * of about 20 runs, the runtime itself is reading a pipe at that moment. The program is then lost by design
      * (docs/system-calls.md, "Exactly-once execution"), and such a run says nothing about long transfers.
      */
-    @SecondTier
     @Test
     void longTransfersAreCompletedWhenHomeRuntimeIsKilled() throws IOException {
         Programs.compile(home, "lasting");

@@ -37,20 +37,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FaultTableTest {
     private static final int EXPECTED_CELLS = 139;
     private static final int SIGNALS = 15_000;
-    private static final int LABS = TestRun.quickOrFull(3, 4);
+    private static final int LABS = TestRun.quickOrFull(2, 4);
 
     /** The cells of the first tier, as a fault point and a column. */
-    private static final Map<String, String> QUICK_CELLS = Map.ofEntries(
-            Map.entry("DEPART_PREPARED", "target full"),
-            Map.entry("DEPART_CAPTURED", "target cut"),
-            Map.entry("DEPART_SENT", "target stopped"),
-            Map.entry("DEPART_READY", "target killed"),
-            Map.entry("ONWARD_PREPARED", "source stopped"),
-            Map.entry("ONWARD_STOPPED", "source cut"),
-            Map.entry("ONWARD_SENT", "source killed"),
-            Map.entry("ONWARD_READY", "home stopped"),
-            Map.entry("RETURN_STOPPED", "home cut"),
-            Map.entry("RETURN_COMMITTED", "home killed"));
+    private static final Map<String, String> QUICK_CELLS = Map.of(
+            "DEPART_PREPARED", "target full",
+            "ONWARD_STOPPED", "source cut",
+            "ONWARD_READY", "home stopped",
+            "RETURN_COMMITTED", "home killed");
 
     private final LabPool labs = new LabPool("t-table", LABS, 3);
 
@@ -70,13 +64,15 @@ class FaultTableTest {
     }
 
     @Test
-    void firstTierHasEveryColumn() throws IOException {
+    void firstTierHasEveryNodeAndEveryKindOfFault() throws IOException {
         assertEquals(QUICK_CELLS.size(), quickCells().size());
-        assertEquals(columnsOf(FaultTable.cells()), columnsOf(quickCells()));
+        assertEquals(wordsOfColumns(FaultTable.cells()), wordsOfColumns(quickCells()));
     }
 
-    private static Set<String> columnsOf(List<FaultTable.Cell> cells) {
-        return cells.stream().map(FaultTable.Cell::column).collect(Collectors.toSet());
+    private static Set<String> wordsOfColumns(List<FaultTable.Cell> cells) {
+        return cells.stream()
+                .flatMap(cell -> Arrays.stream(cell.column().split(" ")))
+                .collect(Collectors.toSet());
     }
 
     /** If the layout of the table changes, the parser could miss cells, and they would not be tested. */

@@ -111,6 +111,7 @@ class MpiTest {
         MpiLab.assertFinishesCorrectly(job, 4);
     }
 
+    @SecondTier
     @Test
     void ranksStartOnTheLocalNodeUnlessHostsAreNamed() {
         assertEquals(
@@ -121,6 +122,7 @@ class MpiTest {
                 runScript(List.of("--host", "n2,n3", "-n", "2"), "echo $(hostname) $OMPI_COMM_WORLD_RANK"));
     }
 
+    @SecondTier
     @Test
     void optionsOfMpirunApplyToEachRank() {
         MpiJob job = startLongJob("--no-auto", "--other-clusters", "-n", "2");
@@ -132,6 +134,7 @@ class MpiTest {
         assertFinishesVerified(job);
     }
 
+    @SecondTier
     @Test
     void ranksStartedWithBestUseSeveralNodes() {
         MpiJob job = startLongJob("--best", "-n", "4");
@@ -157,6 +160,7 @@ class MpiTest {
         assertFinishesVerified(job);
     }
 
+    @SecondTier
     @Test
     void failedRankEndsTheWholeJob() throws IOException {
         String program = """

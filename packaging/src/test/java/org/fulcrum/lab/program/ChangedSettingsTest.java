@@ -57,6 +57,7 @@ class ChangedSettingsTest {
         this.lab = lab;
     }
 
+    @SecondTier
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             os.getpid()    | taskset -pc {processor} {tid} | os.sched_getaffinity(tid) == {processor}

@@ -3,6 +3,7 @@ package org.fulcrum.lab.program;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SelfMovingScript;
 import org.fulcrum.lab.SharedLab;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests programs that reach a resource limit while they are away. A fork brings them home. */
+@SecondTier
 @ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")

@@ -176,6 +176,7 @@ class IsolationTest {
         }
     }
 
+    @SecondTier
     @Test
     void guestThatExceedsItsMemoryLimitDiesAlone() throws IOException, InterruptedException {
         try (Program greedy = new Program("", PYTHON);

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends a signal during each kind of move to a program that waits in a call with its own signal mask. */
+@SecondTier
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.guest")
@@ -100,7 +101,6 @@ class MaskedWaitsTest {
     }
 
     /** The thread blocks the signal outside the call, so only the call can receive it. */
-    @SecondTier
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ppoll(polled, 1, seconds(3), NONE)                  | 271
@@ -121,7 +121,6 @@ class MaskedWaitsTest {
         assertEquals(0, program.waitFor());
     }
 
-    @SecondTier
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -39,8 +39,8 @@ class MovedProgramsTest {
     private static final int PROGRAMS_AT_A_TIME = 3;
 
     /** The programs of the first tier. */
-    private static final List<String> QUICK_PROGRAMS = List.of(
-            "gzip", "sort", "python", "shell", "file-calls", "ipc-calls", "edge-calls", "family", "threads", "signals");
+    private static final List<String> QUICK_PROGRAMS =
+            List.of("gzip", "python", "file-calls", "ipc-calls", "threads", "signals");
 
     private final Semaphore freeSlots = new Semaphore(PROGRAMS_AT_A_TIME, true);
     private final RunComparison comparison;

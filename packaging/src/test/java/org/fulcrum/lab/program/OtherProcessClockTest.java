@@ -3,6 +3,7 @@ package org.fulcrum.lab.program;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SelfMovingScript;
 import org.fulcrum.lab.SharedLab;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests that a program that is away reads the processor clocks of other processes at home. */
+@SecondTier
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.guest")

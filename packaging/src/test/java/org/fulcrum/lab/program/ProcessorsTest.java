@@ -128,6 +128,7 @@ class ProcessorsTest {
         assertOutput("avx2 1 bmi2 1 x", run);
     }
 
+    @SecondTier
     @Test
     void portableProgramUsesOnlyCommonFeaturesAndMovesEverywhere() {
         ProgramRun run = startProgram("portable", "");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the signals of a guest with several threads, and the end of its first thread. */
+@SecondTier
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.guest")
@@ -41,7 +42,6 @@ class ThreadSignalsTest {
         assertEquals(0, program.waitFor());
     }
 
-    @SecondTier
     @Test
     void signalEndsAWaitWithAMaskThatBeginsAtTheSameMoment() throws IOException, InterruptedException {
         Process program =
@@ -53,7 +53,6 @@ class ThreadSignalsTest {
     }
 
     /** One signal of the timer is pending in the body, and a second one at home. */
-    @SecondTier
     @Test
     void homecomingWithThreadsLosesNoExpirationOfATimer() throws IOException, InterruptedException {
         String script = """

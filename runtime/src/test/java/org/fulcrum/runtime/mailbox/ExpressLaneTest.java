@@ -137,6 +137,7 @@ class ExpressLaneTest {
      * A direct connection does not need the runtimes. A restarted runtime takes the slots back and creates new
      * connections.
      */
+    @SecondTier
     @Test
     void messagesArriveWhileRuntimesRestart() throws Exception {
         List<String> results = exchange(MESSAGE_PROGRAM, MESSAGES, this::restartRuntimes);

@@ -24,6 +24,7 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.Connector;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +130,7 @@ class ArchiveTest {
         }
     }
 
+    @SecondTier
     @Test
     void stoppingNodeSendsItsEventsAlthoughAMemberIsUnknown() throws Exception {
         // The second console has the name of the first. So the group has one member more than the nodes know.
@@ -150,6 +152,7 @@ class ArchiveTest {
         }
     }
 
+    @SecondTier
     @Test
     void newConsoleSeesHistoryAndConfiguredAutomation() throws Exception {
         try (SmallCluster cluster = new SmallCluster(directory).start("n1")) {

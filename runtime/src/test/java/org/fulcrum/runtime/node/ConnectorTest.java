@@ -73,6 +73,7 @@ class ConnectorTest {
     }
 
     /** The relay in the group sends messages only to addresses that contain a site. */
+    @SecondTier
     @Test
     void consoleJoinsClusterWithRelayWithoutOwnRelaySettings() throws Exception {
         RelaySettings relayWithoutGateway = new RelaySettings(false, 0, List.of());
@@ -107,6 +108,7 @@ class ConnectorTest {
         assertTrue(refused.getCause() instanceof OperatorException e && e.code().equals("observer"));
     }
 
+    @SecondTier
     @Test
     void stoppedNodeIsNoLongerListed() throws Exception {
         try (SmallCluster cluster = new SmallCluster(directory).start("n1").start("n2")) {

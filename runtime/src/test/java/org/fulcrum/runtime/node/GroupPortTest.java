@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.cluster.message.Seed;
+import org.fulcrum.testing.SecondTier;
 import org.jgroups.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,7 @@ class GroupPortTest {
         }
     }
 
+    @SecondTier
     @Test
     void silentConnectionsAndAFrozenSeedDoNotStopAMember() throws Exception {
         List<Socket> silent = new ArrayList<>();

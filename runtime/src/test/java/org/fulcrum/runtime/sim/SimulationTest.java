@@ -8,6 +8,7 @@ import java.util.List;
 import org.fulcrum.runtime.core.balance.Cause;
 import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.input.InvalidLineException;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
@@ -106,6 +107,7 @@ class SimulationTest {
     }
 
     /** docs/simulator.md has the results of a larger run with 3,000 scenarios. */
+    @SecondTier
     @Test
     void fulcrumPolicyIsBestInRandomScenarios() {
         Experiment.PolicySummary ours = Experiment.summarize("ours", 1, 60, Parameters.DEFAULT, NO_OBSERVER);
@@ -143,6 +145,7 @@ class SimulationTest {
     }
 
     /** docs/simulator.md has the results of a larger run with 10,000 nodes. */
+    @SecondTier
     @Test
     void slowdownStaysLowInLargerCluster() throws InvalidLineException {
         Outcome small = runText(largeCluster(50), "ours");

@@ -26,6 +26,7 @@ import javafx.stage.Window;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.views.Display;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedOperator;
@@ -148,6 +149,7 @@ class LanesWindowTest {
         until(() -> commands.recorded.equals(List.of("detach b")));
     }
 
+    @SecondTier
     @Test
     void theButtonOfALaneOpensItsMenu(FxRobot robot) throws TimeoutException {
         robot.clickOn(LANE_B + " .lane-more");
@@ -155,6 +157,7 @@ class LanesWindowTest {
         assertFalse(robot.lookup(LANE_A + " .lane-more").query().isVisible(), "the local site cannot be detached");
     }
 
+    @SecondTier
     @Test
     void shiftF10OpensTheMenuOfALane(FxRobot robot) throws TimeoutException {
         show(clusterWith(Samples.site("b", false, 0, 0)));
@@ -170,6 +173,7 @@ class LanesWindowTest {
     }
 
     /** Creates the key event directly, because the keyboard of Xvfb has no menu key. */
+    @SecondTier
     @Test
     void theMenuKeyOpensTheMenuOfALane(FxRobot robot) throws TimeoutException {
         KeyEvent menuKey = new KeyEvent(KeyEvent.KEY_PRESSED, "", "", KeyCode.CONTEXT_MENU, false, false, false, false);
@@ -210,6 +214,7 @@ class LanesWindowTest {
         }
     }
 
+    @SecondTier
     @Test
     void tabMovesTheFocusFromChipsToTheNextLane(FxRobot robot) throws TimeoutException {
         focus(robot, "#card-n2");
@@ -219,6 +224,7 @@ class LanesWindowTest {
         until(() -> robot.lookup(LANE_B).query().isFocused());
     }
 
+    @SecondTier
     @Test
     void arrowKeysMoveTheFocusToTheNextLane(FxRobot robot) throws TimeoutException {
         focus(robot, "#chip-n4-9");

@@ -18,6 +18,7 @@ import javafx.scene.input.KeyEvent;
 import javafx.scene.paint.Paint;
 import javafx.stage.Stage;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
@@ -76,6 +77,7 @@ class MapWindowTest extends MapWindow {
         assertTrue(operator.moveRequests.isEmpty());
     }
 
+    @SecondTier
     @Test
     void aDropOnTheCurrentNodeOnlyShowsTheReason(FxRobot robot) throws TimeoutException {
         dragOver(robot, CARD_N1 + " .node-facts");
@@ -96,6 +98,7 @@ class MapWindowTest extends MapWindow {
         assertTrue(!robot.lookup("#drag-ghost").query().isVisible());
     }
 
+    @SecondTier
     @Test
     void aDropBetweenTheCardsMovesNothing(FxRobot robot) throws TimeoutException {
         dragOver(robot, CARD_N2);
@@ -118,6 +121,7 @@ class MapWindowTest extends MapWindow {
         until(() -> operator.moveRequests.size() == 1);
     }
 
+    @SecondTier
     @Test
     void aDragContinuesWhenItsProcessMovesToAnotherNode(FxRobot robot) throws TimeoutException {
         dragOver(robot, CARD_N2);
@@ -131,6 +135,7 @@ class MapWindowTest extends MapWindow {
                 new Destination.Node("n2"), operator.moveRequests.getFirst().to());
     }
 
+    @SecondTier
     @Test
     void aDragEndsWhenItsProcessEnds(FxRobot robot) throws TimeoutException {
         dragOver(robot, CARD_N2);
@@ -159,6 +164,7 @@ class MapWindowTest extends MapWindow {
         until(() -> scene.getFocusOwner() == robot.lookup(CHIP).query());
     }
 
+    @SecondTier
     @Test
     void escapeClosesTheNodeChooser(FxRobot robot) throws TimeoutException {
         focusChip(robot);
@@ -185,6 +191,7 @@ class MapWindowTest extends MapWindow {
         assertEquals(new Destination.Node("n2"), operator.moveRequests.get(1).to());
     }
 
+    @SecondTier
     @Test
     void arrowKeysMoveTheFocusBetweenChips(FxRobot robot) throws TimeoutException {
         focusChip(robot);
@@ -212,6 +219,7 @@ class MapWindowTest extends MapWindow {
         until(() -> commands.recorded.equals(List.of("drain n2")));
     }
 
+    @SecondTier
     @Test
     void shiftF10OpensTheMenuOfACard(FxRobot robot) throws TimeoutException {
         // If a menu opens under the mouse pointer, the pointer selects an item. So the pointer is moved away.
@@ -226,6 +234,7 @@ class MapWindowTest extends MapWindow {
     }
 
     /** Creates the key event directly, because the keyboard of Xvfb has no menu key. */
+    @SecondTier
     @Test
     void theMenuKeyOpensTheMenuOfACard(FxRobot robot) throws TimeoutException {
         KeyEvent menuKey = new KeyEvent(KeyEvent.KEY_PRESSED, "", "", KeyCode.CONTEXT_MENU, false, false, false, false);

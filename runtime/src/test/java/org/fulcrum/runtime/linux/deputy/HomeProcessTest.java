@@ -36,6 +36,7 @@ import org.fulcrum.runtime.linux.proc.SleepTimes;
 import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.node.Await;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -147,6 +148,7 @@ class HomeProcessTest {
     }
 
     /** A {@link Holder} starts and cancels moves of the program, and is killed at random moments. */
+    @SecondTier
     @ParameterizedTest
     @ValueSource(strings = {"counting", "resting"})
     void programWithThreadsSurvivesDeathOfTracers(String name, @TempDir Path directory)
@@ -184,6 +186,7 @@ class HomeProcessTest {
      * The {@link Holder} ends at a random moment after the program's pages have come home. No signal may be lost or
      * change its place in the order.
      */
+    @SecondTier
     @Test
     @Timeout(180)
     void signalsKeepTheirOrderWhenTracerDiesDuringHomecoming(@TempDir Path directory)
@@ -220,6 +223,7 @@ class HomeProcessTest {
     }
 
     /** A thread of the program sends the pages. When the peer disconnects, this call ends, but the tracer is dead. */
+    @SecondTier
     @Test
     void programSurvivesDeathOfTracerDuringPageTransfer(@TempDir Path directory)
             throws IOException, InterruptedException {
