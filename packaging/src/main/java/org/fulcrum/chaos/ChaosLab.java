@@ -125,9 +125,7 @@ final class ChaosLab implements AutoCloseable {
         return new ProgramRun(lab, home, name, program.script(), start);
     }
 
-    /**
-     * Returns the last 20 log lines about a process from the runtimes of its home node.
-     */
+    /** Returns the last 20 log lines about a process from the runtimes of its home node. */
     String logOf(LabNode home, int pid) {
         List<String> lines = NodeRuntime.logLines(lab, home.name(), pid);
         return lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()).stream()

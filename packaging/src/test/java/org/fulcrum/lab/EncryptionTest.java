@@ -60,8 +60,7 @@ class EncryptionTest {
         void assertPrintsItsMemory() {
             try {
                 program.outputWriter().append('\n').flush();
-                assertTrue(
-                        MARKER.repeat(100_000).equals(program.inputReader().readLine()), "the memory has changed");
+                assertTrue(MARKER.repeat(100_000).equals(program.inputReader().readLine()), "the memory has changed");
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

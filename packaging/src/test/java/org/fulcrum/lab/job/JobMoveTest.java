@@ -192,7 +192,7 @@ class JobMoveTest {
             exec 7>shared; $JOB                        # true                          # descriptor 7
             $JOB                                       # exec 7>/dev/udp/127.0.0.1/9   # neither a Unix socket
             $JOB                                       # q=$(ipcmk -Q); trap "ipcrm -q ${q/*:}" EXIT # message queue
-            $JOB                                       # exec 7>secret; chmod 0 secret # permission denied
+            $JOB                                       # d=$(mktemp -d); touch $d/f; chmod 0 $d; trap "chmod 700 $d" EXIT # may not search
             """)
     void jobThatCannotMoveContinuesAtHome(String call, String preparation, String cause) throws IOException {
         try (ScriptJob job =

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -45,8 +46,10 @@ final class ScriptJob implements AutoCloseable {
         directory = Files.createTempDirectory(lab.stateDirectory(), "job");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         Files.writeString(file("job.sh"), script);
-        try (InputStream program = Objects.requireNonNull(ScriptJob.class.getResourceAsStream("holdings.py"))) {
-            Files.copy(program, file("holdings.py"));
+        for (String program : List.of("holdings.py", "copies.py", "scratch_steps.py")) {
+            try (InputStream source = Objects.requireNonNull(ScriptJob.class.getResourceAsStream(program))) {
+                Files.copy(source, file(program));
+            }
         }
         String name = String.valueOf(directory.getFileName());
         caller = lab.startCommand(
@@ -120,6 +123,10 @@ final class ScriptJob implements AutoCloseable {
                 TIMEOUT,
                 Stream.concat(Stream.of("fulcrum", "migrate", "--job", id), Stream.of(words))
                         .toArray(String[]::new));
+    }
+
+    Lab.CommandResult explain(String node) {
+        return lab.exec("n3", TIMEOUT, "fulcrum", "explain", "--job", id, node);
     }
 
     void moveTo(String node) {

@@ -138,4 +138,7 @@ public final class Errno {
                 || result == -ERESTARTNOHAND
                 || result == -ERESTART_RESTARTBLOCK;
     }
+
+    /** Address already in use. */
+    public static final int EADDRINUSE = 98;
 }

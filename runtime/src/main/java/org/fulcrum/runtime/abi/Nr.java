@@ -642,4 +642,25 @@ public final class Nr {
 
     /** getrandom(2). */
     public static final int GETRANDOM = 318;
+
+    /** lchown(2). */
+    public static final int LCHOWN = 94;
+
+    /** fchmodat(2). */
+    public static final int FCHMODAT = 268;
+
+    /** setxattr(2). */
+    public static final int SETXATTR = 188;
+
+    /** getxattr(2). */
+    public static final int GETXATTR = 191;
+
+    /** listxattr(2). */
+    public static final int LISTXATTR = 194;
+
+    /** removexattr(2). */
+    public static final int REMOVEXATTR = 197;
+
+    /** renameat2(2). */
+    public static final int RENAMEAT2 = 316;
 }

@@ -47,5 +47,11 @@ public final class OpenFlags {
     public static final int MFD_ALLOW_SEALING = 2;
     public static final int W_OK = 2;
 
+    /** Mode of access(2): may execute or search. */
+    public static final int X_OK = 1;
+
     private OpenFlags() {}
+
+    /** Flag of renameat2(2): fails if the new name exists. */
+    public static final int RENAME_NOREPLACE = 1;
 }

@@ -72,4 +72,16 @@ public final class SocketFlags {
     public static final int TCP_LISTEN = 10;
 
     private SocketFlags() {}
+
+    /** Level of the options of IPv4. */
+    public static final int IPPROTO_IP = 0;
+
+    /** Option of IPv4: the type of service. */
+    public static final int IP_TOS = 1;
+
+    /** Option of IPv6: the traffic class. */
+    public static final int IPV6_TCLASS = 67;
+
+    /** Option of TCP: the number of unanswered probes that end a connection. */
+    public static final int TCP_KEEPCNT = 6;
 }

@@ -16,4 +16,16 @@ public final class StatLayout {
     public static final int S_IWUSR = 0200;
 
     private StatLayout() {}
+
+    /** The bits of a mode that chmod(2) sets. */
+    public static final int S_IALLUGO = 07777;
+
+    /** The set-user-id bit. */
+    public static final int S_ISUID = 04000;
+
+    /** The set-group-id bit. */
+    public static final int S_ISGID = 02000;
+
+    /** The owner may read, write and execute. */
+    public static final int S_IRWXU = 0700;
 }

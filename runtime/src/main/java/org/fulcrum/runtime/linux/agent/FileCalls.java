@@ -16,6 +16,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Kernel;
@@ -23,6 +24,11 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 /** Small questions about files and descriptors. */
 public final class FileCalls {
     private static final int STATFS_BYTES = 120;
+    private static final int STATFS_BLOCK_BYTES = 8;
+    private static final int STATFS_BLOCKS = 16;
+    private static final int STATFS_AVAILABLE_BLOCKS = 32;
+    private static final int STATFS_FILES = 40;
+    private static final int STATFS_FREE_FILES = 48;
     private static final int STATFS_FLAGS = 80;
     private static final long NFS_MAGIC = 0x6969;
     private static final long FUSE_MAGIC = 0x6573_5546;
@@ -124,5 +130,50 @@ public final class FileCalls {
     /** Returns a struct flock. */
     public static ByteBuffer lock(int type, long start, long length) {
         return longs(type, start, length, 0);
+    }
+
+    /** The free room of a file system for ordinary users. A count is {@link Long#MAX_VALUE} if it has no limit. */
+    public record Room(long device, long bytes, long entries) {}
+
+    /** Returns the free room in a directory. */
+    public static Optional<Room> roomIn(SystemCalls calls, String directory) {
+        ByteBuffer system = struct(STATFS_BYTES);
+        return FileStatus.of(calls, directory + "/.")
+                .filter(_ -> calls.call(Nr.STATFS, directory, system) == 0)
+                .map(status -> new Room(
+                        status.device(),
+                        system.getLong(STATFS_BLOCKS) == 0
+                                ? Long.MAX_VALUE
+                                : system.getLong(STATFS_AVAILABLE_BLOCKS) * system.getLong(STATFS_BLOCK_BYTES),
+                        system.getLong(STATFS_FILES) == 0 ? Long.MAX_VALUE : system.getLong(STATFS_FREE_FILES)));
+    }
+
+    /** Returns the last name of a path. */
+    public static String name(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /**
+     * Returns whether an eventfd has EFD_SEMAPHORE, which /proc shows only since Linux 6.5. Changes the count for a
+     * moment, so nobody else may use the eventfd meanwhile.
+     */
+    public static boolean isSemaphore(int eventFd, long count) {
+        String action = "examining an eventfd";
+        ByteBuffer taken = longs(0);
+        RUNTIME.require(action, Nr.WRITE, eventFd, longs(2), Long.BYTES);
+        RUNTIME.require(action, Nr.READ, eventFd, taken, Long.BYTES);
+        boolean isSemaphore = taken.getLong(0) == 1;
+        RUNTIME.require(action, isSemaphore ? Nr.READ : Nr.WRITE, eventFd, longs(count), Long.BYTES);
+        return isSemaphore;
+    }
+
+    /** Reads a directory that the runtime has open to its end. */
+    public static void skipEntries(int directory) {
+        while (hasNextEntry(directory)) {}
+    }
+
+    /** Reads some entries of a directory that the runtime has open. Returns false at its end. */
+    public static boolean hasNextEntry(int directory) {
+        return RUNTIME.call(Nr.GETDENTS64, directory, struct(PATH_MAX), PATH_MAX) > 0;
     }
 }

@@ -26,6 +26,7 @@ import org.fulcrum.runtime.linux.sys.KernelException;
 public record FileStatus(
         int mode,
         int uid,
+        int gid,
         int links,
         long device,
         long inode,
@@ -58,6 +59,7 @@ public record FileStatus(
         return Optional.of(new FileStatus(
                 s.getChar(28),
                 s.getInt(20),
+                s.getInt(24),
                 s.getInt(16),
                 s.getLong(136),
                 s.getLong(32),
@@ -91,5 +93,10 @@ public record FileStatus(
     /** Returns a name for the file that is unique on this node. */
     public String key() {
         return device + ":" + inode;
+    }
+
+    /** Returns a name for a socket's file in the form that sock_diag(7) allows, which has 32 bits of the inode. */
+    public String socketKey() {
+        return (((int) device << 20) | (int) (device >> Integer.SIZE)) + ":" + (int) inode;
     }
 }

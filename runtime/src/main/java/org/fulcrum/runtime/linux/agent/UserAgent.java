@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux.agent;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
@@ -7,7 +8,10 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
+import static org.fulcrum.runtime.abi.StatLayout.S_IALLUGO;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
@@ -16,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
@@ -83,6 +88,28 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
         return (int) Kernel.check(tryOpen(path, flags), "opening " + path + " as the job's user");
     }
 
+    /**
+     * Opens a scratch file for reading, without following a last symbolic link. Also opens a file of the user that
+     * lacks the permission, which its owner could grant at any time. Returns a descriptor of the runtime, or a negative
+     * errno.
+     */
+    public int tryRead(String path, int flags) {
+        int fd = tryOpen(path, flags | O_NOFOLLOW);
+        if (fd != -Errno.EACCES) {
+            return fd;
+        }
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int found = pool.add(tryOpen(path, O_PATH | O_NOFOLLOW));
+            return found < 0 || !isOwnFile(FileStatus.of(found))
+                    ? fd
+                    : (int) RUNTIME.call(Nr.OPEN, "/proc/self/fd/" + found, flags | O_CLOEXEC);
+        }
+    }
+
+    private boolean isOwnFile(FileStatus status) {
+        return status.uid() == user.uid() && (status.type() == S_IFREG || status.type() == S_IFDIR);
+    }
+
     /** Like {@link #open}, for a name in a directory that the runtime has open. */
     public int openIn(int directory, String name, int flags) {
         return take(require(
@@ -94,12 +121,31 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
                 0600));
     }
 
-    /** Opens the file behind a descriptor of the runtime again, even if the file has no name. */
+    /**
+     * Opens the file behind a descriptor of the runtime again, even if the file has no name. A descriptor outlives the
+     * permission with which it was opened. So a file of the user gets that permission back for a moment.
+     */
     public int reopen(int fd, int flags, String description) {
-        return (int) Kernel.check(tryReopen(fd, flags), "opening " + description + " as the job's user");
+        int opened = tryReopen(fd, flags);
+        if (opened == -Errno.EACCES && FileStatus.of(fd).uid() == user.uid()) {
+            int mode = FileStatus.of(fd).mode() & S_IALLUGO;
+            changeMode(fd, mode | 0600);
+            opened = tryReopen(fd, flags);
+            changeMode(fd, mode);
+        }
+        return (int) Kernel.check(opened, "opening " + description + " as the job's user");
     }
 
-    /** Like {@link #reopen}, but returns a negative errno. */
+    /** Sets the permissions of the file behind a descriptor of the runtime, if the user may. */
+    public void changeMode(int fd, int mode) {
+        int given = agent.give(fd);
+        call(Nr.FCHMODAT, ownDescriptors, Integer.toString(given), mode);
+        call(Nr.CLOSE, given);
+    }
+
+    /**
+     * Opens a file again with the permissions that it has. Returns a descriptor of the runtime, or a negative errno.
+     */
     public int tryReopen(int fd, int flags) {
         int given = agent.give(fd);
         long opened = call(Nr.OPENAT, ownDescriptors, Integer.toString(given), (flags & ~O_NOFOLLOW) | O_NOCTTY);
@@ -120,7 +166,7 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
         return text.toString();
     }
 
-    /** Returns the paths of the entries of a directory, sorted. Empty if the user cannot read the directory. */
+    /** Returns the paths of the entries of a directory, sorted. Empty if {@link #tryRead} cannot open it. */
     public List<String> list(String directory) {
         return list(directory, Integer.MAX_VALUE);
     }
@@ -128,20 +174,26 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
     /** Like {@link #list(String)}, but stops reading when it has at least {@code enough} entries. */
     public List<String> list(String directory, int enough) {
         List<String> paths = new ArrayList<>();
-        long fd = call(Nr.OPEN, directory, O_DIRECTORY | O_NOFOLLOW);
-        ByteBuffer listing = struct(LISTING_BYTES);
-        long bytes;
-        while (fd >= 0
-                && paths.size() < enough
-                && (bytes = require("listing " + directory, Nr.GETDENTS64, fd, listing, LISTING_BYTES)) > 0) {
-            for (int at = 0; at < bytes; at += listing.getChar(at + ENTRY_LENGTH)) {
-                String name = SystemCalls.text(listing, at + ENTRY_NAME);
-                if (!name.equals(".") && !name.equals("..")) {
-                    paths.add(directory + "/" + name);
+        try (DescriptorPool pool = new DescriptorPool()) {
+            long own = call(Nr.OPEN, directory, O_DIRECTORY | O_NOFOLLOW);
+            SystemCalls reader = own == -Errno.EACCES ? RUNTIME : this;
+            long fd = own == -Errno.EACCES ? pool.add(tryRead(directory, O_DIRECTORY)) : own;
+            ByteBuffer listing = struct(LISTING_BYTES);
+            long bytes;
+            // The listing of a directory that another process removes ends with ENOENT.
+            while (fd >= 0
+                    && paths.size() < enough
+                    && (bytes = reader.call(Nr.GETDENTS64, fd, listing, LISTING_BYTES)) != -Errno.ENOENT
+                    && Kernel.check(bytes, "listing " + directory) > 0) {
+                for (int at = 0; at < bytes; at += listing.getChar(at + ENTRY_LENGTH)) {
+                    String name = SystemCalls.text(listing, at + ENTRY_NAME);
+                    if (!name.equals(".") && !name.equals("..")) {
+                        paths.add(directory + "/" + name);
+                    }
                 }
             }
+            call(Nr.CLOSE, own);
         }
-        call(Nr.CLOSE, fd);
         Collections.sort(paths);
         return paths;
     }

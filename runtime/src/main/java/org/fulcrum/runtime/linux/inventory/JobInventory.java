@@ -218,6 +218,11 @@ public final class JobInventory implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the files of all living processes. */
+    public Map<Integer, MemberFiles> filesByPid() {
+        return memberFiles;
+    }
+
     /** Returns the files of a living process. */
     public MemberFiles filesOf(int pid) {
         return Objects.requireNonNull(memberFiles.get(pid), "a frozen process has ended");

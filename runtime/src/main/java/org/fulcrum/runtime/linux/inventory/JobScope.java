@@ -13,6 +13,7 @@ import org.fulcrum.runtime.platform.job.OpenFile;
  * @param outputName name of the file that receives the output after {@code --nohup}
  * @param relayPrefix start of the ids of new relays
  * @param relayedPipes the replacements of the pipes to the job's pumps, by their keys
+ * @param isFrozen whether all processes are frozen, so that a state may be taken out and put back
  */
 public record JobScope(
         int firstPid,
@@ -22,7 +23,8 @@ public record JobScope(
         boolean nohup,
         String outputName,
         String relayPrefix,
-        Map<String, OpenFile.Content> relayedPipes) {
+        Map<String, OpenFile.Content> relayedPipes,
+        boolean isFrozen) {
     /** Returns whether a path is in a scratch directory. */
     public boolean isScratch(String path) {
         return scratchDirectories.stream().anyMatch(directory -> FileCalls.isIn(path, directory));

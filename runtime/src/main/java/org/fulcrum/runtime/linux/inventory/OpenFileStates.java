@@ -36,6 +36,9 @@ final class OpenFileStates {
     private static final Set<String> PLAIN_DEVICES =
             Set.of("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom");
 
+    /** Shells read their scripts through these descriptors: bash, and dash or zsh. */
+    private static final Set<Integer> SCRIPT_DESCRIPTORS = Set.of(255, 254, 10, 11);
+
     private final JobScope scope;
     private final List<Description> all;
     private final Outsiders outsiders;
@@ -61,7 +64,7 @@ final class OpenFileStates {
         this.outsiders = outsiders;
         this.files = files;
         this.findings = findings;
-        pipes = new PipeStates(all, outsiders);
+        pipes = new PipeStates(all, outsiders, scope.isFrozen());
         sockets = new SocketStates(all, outsiders, scope.scratchDirectories(), findings);
     }
 
@@ -146,6 +149,12 @@ final class OpenFileStates {
         UsedFile used = files.of(file.first().pid(), file.fd());
         used.note(Use.OPEN, true);
         used.note(Use.WRITTEN, file.writes() || isLocked);
+        used.note(Use.LOCKED, isLocked);
+        used.note(
+                Use.SCRIPT,
+                file.status().type() == S_IFREG
+                        && !file.writes()
+                        && SCRIPT_DESCRIPTORS.contains(file.first().number()));
         // The job may later open a file again that it has given to a child.
         boolean isOfCaller = file.holders().stream().anyMatch(holder -> holder.pid() == scope.firstPid());
         used.note(Use.STREAM, isOfCaller && file.isStandardStream() && !file.reads() && !isLocked);
@@ -154,7 +163,10 @@ final class OpenFileStates {
                 Use.OUTSIDER,
                 hasOtherWriter
                         || outsidersMatter && !outsiders.holding(file.fd()).isEmpty());
-        return new OpenFile.Regular(used.index(), file.first().info("pos", 10));
+        long offset = file.first().info("pos", 10);
+        return file.status().type() == S_IFDIR && offset != 0
+                ? new OpenFile.Listing(used.index(), offset)
+                : new OpenFile.Regular(used.index(), offset);
     }
 
     /**
@@ -212,8 +224,7 @@ final class OpenFileStates {
         }
         Holder holder = file.first();
         return switch (file.link()) {
-            case "anon_inode:[eventfd]" ->
-                new OpenFile.EventCounter(holder.info("eventfd-count", 16), holder.info("eventfd-semaphore", 10) != 0);
+            case "anon_inode:[eventfd]" -> eventCounter(file);
             case "anon_inode:[signalfd]" -> new OpenFile.SignalReader(holder.info("sigmask", 16));
             case "anon_inode:[timerfd]" -> {
                 ByteBuffer times = struct(ITIMERSPEC_BYTES);
@@ -224,6 +235,17 @@ final class OpenFileStates {
             case "anon_inode:[eventpoll]" -> eventPoll(file);
             default -> throw new Unmovable(Obstacle.DESCRIPTOR, "cannot be created on another node");
         };
+    }
+
+    private OpenFile.Content eventCounter(Description file) throws Unmovable {
+        long count = file.first().info("eventfd-count", 16);
+        if (!scope.isFrozen() || !file.first().info("eventfd-semaphore").isEmpty()) {
+            return new OpenFile.EventCounter(count, file.first().info("eventfd-semaphore", 10) != 0);
+        }
+        if (count < 0) {
+            throw new Unmovable(Obstacle.BUSY, "has a count that is too high to be examined");
+        }
+        return new OpenFile.EventCounter(count, FileCalls.isSemaphore(file.fd(), count));
     }
 
     /** An entry must be added by a process that has the watched file under the entry's number. */

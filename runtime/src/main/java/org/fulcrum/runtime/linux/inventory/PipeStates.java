@@ -15,6 +15,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,30 +23,33 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.OpenLines;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.platform.job.OpenFile;
 
 /** Reads the pipes and pseudoterminals of a job, without taking bytes from them. */
 final class PipeStates {
-    private static final int TERMIOS_BYTES = 36;
+
     private static final int WINSIZE_BYTES = 8;
     private static final int SLAVE_MAJOR = 136;
     private static final int MASTER_MAJOR = 5;
     private static final int MASTER_MINOR = 2;
 
     private final Map<String, List<Description>> endsByPipe;
-    private final Set<Integer> masters;
+    private final Map<Integer, Description> masters;
+    private final Set<Integer> readTerminals = new HashSet<>();
+    private final boolean isFrozen;
     private final Outsiders outsiders;
 
-    PipeStates(List<Description> all, Outsiders outsiders) {
+    PipeStates(List<Description> all, Outsiders outsiders, boolean isFrozen) {
+        this.isFrozen = isFrozen;
         this.outsiders = outsiders;
         endsByPipe =
                 all.stream().collect(Collectors.groupingBy(end -> end.status().key()));
         masters = all.stream()
                 .filter(PipeStates::isMaster)
-                .map(PipeStates::terminalNumber)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toMap(PipeStates::terminalNumber, master -> master, (first, _) -> first));
     }
 
     OpenFile.PipeEnd pipe(Description end) throws Unmovable {
@@ -87,7 +91,7 @@ final class PipeStates {
 
     OpenFile.TerminalEnd terminal(Description end) throws Unmovable {
         int number = terminalNumber(end);
-        boolean hasMaster = isMaster(end) || end.status().major() == SLAVE_MAJOR && masters.contains(number);
+        boolean hasMaster = isMaster(end) || end.status().major() == SLAVE_MAJOR && masters.containsKey(number);
         if (!hasMaster
                 || outsiders.shares(end)
                 || !outsiders.named("/dev/pts/" + number).isEmpty()) {
@@ -100,10 +104,19 @@ final class PipeStates {
         if ((FileCalls.events(end.fd()) & POLLIN) != 0 && FileCalls.number(end.fd(), FIONREAD) > 0) {
             throw new Unmovable(Obstacle.BUSY, "has unread bytes");
         }
-        ByteBuffer modes = struct(TERMIOS_BYTES);
+        ByteBuffer modes = struct(OpenLines.MODES_BYTES);
         ByteBuffer size = struct(WINSIZE_BYTES);
         RUNTIME.require("reading the modes of a terminal", Nr.IOCTL, end.fd(), TCGETS, modes);
         RUNTIME.require("reading the size of a terminal", Nr.IOCTL, end.fd(), TIOCGWINSZ, size);
-        return new OpenFile.TerminalEnd(number, isMaster(end), head(modes, TERMIOS_BYTES), head(size, WINSIZE_BYTES));
+        Description master = masters.get(number);
+        // A complete line has no bytes if it only marks the end of the input.
+        if (!isMaster(end) && (FileCalls.events(end.fd()) & (POLLIN | POLLHUP)) == POLLIN) {
+            throw new Unmovable(Obstacle.BUSY, "has an unread end of input");
+        }
+        byte[] openLine = isFrozen && master != null && !isMaster(end) && end.reads() && readTerminals.add(number)
+                ? OpenLines.peek(master.fd(), end.fd())
+                : new byte[0];
+        return new OpenFile.TerminalEnd(
+                number, isMaster(end), head(modes, OpenLines.MODES_BYTES), head(size, WINSIZE_BYTES), openLine);
     }
 }

@@ -33,12 +33,14 @@ import org.fulcrum.runtime.platform.job.Obstacle;
  * @param peer key of the other end; empty if that end is closed or not accepted yet
  * @param shutdown 1 if reading is shut down, plus 2 if writing is
  * @param waiting for a listener, the number of connections that are not accepted yet
+ * @param file for a Unix socket with a path, its {@link FileStatus#socketKey}; else empty
  */
-record SocketState(int state, String key, String peer, int shutdown, int waiting, int backlog) {
+record SocketState(int state, String key, String peer, int shutdown, int waiting, int backlog, String file) {
     private static final int ANSWER_BYTES = 256;
-    private static final int SHOW_PEER_AND_QUEUES = 0x4 | 0x10;
+    private static final int SHOW_FILE_PEER_AND_QUEUES = 0x2 | 0x4 | 0x10;
     private static final int REQUEST_BYTES = 40;
     private static final int FIRST_ATTRIBUTE = 32;
+    private static final int FILE = 1;
     private static final int PEER = 2;
     private static final int QUEUES = 4;
     private static final int SHUTDOWN = 6;
@@ -58,7 +60,7 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
                     AF_UNIX,
                     -1,
                     (int) inode,
-                    SHOW_PEER_AND_QUEUES,
+                    SHOW_FILE_PEER_AND_QUEUES,
                     -1,
                     -1);
             RUNTIME.require("sock_diag", Nr.WRITE, link, request, REQUEST_BYTES);
@@ -75,13 +77,15 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
         int zeros = ANSWER_BYTES - Long.BYTES;
         int peer = answer.getInt(places.getOrDefault(PEER, zeros));
         int queues = places.getOrDefault(QUEUES, zeros);
+        int file = places.getOrDefault(FILE, zeros);
         return new SocketState(
                 answer.get(18),
                 Long.toString(inode),
                 peer == 0 ? "" : Integer.toUnsignedString(peer),
                 answer.get(places.getOrDefault(SHUTDOWN, zeros)),
                 answer.getInt(queues),
-                answer.getInt(queues + 4));
+                answer.getInt(queues + 4),
+                places.containsKey(FILE) ? answer.getInt(file + 4) + ":" + answer.getInt(file) : "");
     }
 
     static SocketState ofTcp(int fd) {
@@ -96,7 +100,8 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
                 other + " to " + own,
                 state == TCP_FIN_WAIT2 ? WRITING : 0,
                 info.getInt(24),
-                info.getInt(28));
+                info.getInt(28),
+                "");
     }
 
     /** Returns the struct sockaddr of getsockname(2) or getpeername(2); empty if there is none. */

@@ -3,9 +3,12 @@ package org.fulcrum.runtime.linux.inventory;
 import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_IP;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_IPV6;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
+import static org.fulcrum.runtime.abi.SocketFlags.IPV6_TCLASS;
 import static org.fulcrum.runtime.abi.SocketFlags.IPV6_V6ONLY;
+import static org.fulcrum.runtime.abi.SocketFlags.IP_TOS;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_PEEK;
 import static org.fulcrum.runtime.abi.SocketFlags.SIOCOUTQ;
@@ -28,8 +31,12 @@ import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE_WAIT;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_ESTABLISHED;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_FIN_WAIT2;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_KEEPCNT;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_KEEPIDLE;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_KEEPINTVL;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_LISTEN;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_NODELAY;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_USER_TIMEOUT;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFSOCK;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
@@ -58,18 +65,22 @@ final class SocketStates {
     private static final int BOTH_DIRECTIONS = 3;
     private static final Map<Integer, List<Integer>> OPTIONS_BY_LEVEL = Map.of(
             SOL_SOCKET,
-                    List.of(
-                            SO_REUSEADDR,
-                            SO_REUSEPORT,
-                            SO_KEEPALIVE,
-                            SO_LINGER,
-                            SO_PASSCRED,
-                            SO_RCVLOWAT,
-                            SO_RCVTIMEO,
-                            SO_SNDTIMEO,
-                            SO_SNDBUF),
-            IPPROTO_TCP, List.of(TCP_NODELAY),
-            IPPROTO_IPV6, List.of(IPV6_V6ONLY));
+            List.of(
+                    SO_REUSEADDR,
+                    SO_REUSEPORT,
+                    SO_KEEPALIVE,
+                    SO_LINGER,
+                    SO_PASSCRED,
+                    SO_RCVLOWAT,
+                    SO_RCVTIMEO,
+                    SO_SNDTIMEO,
+                    SO_SNDBUF),
+            IPPROTO_IP,
+            List.of(IP_TOS),
+            IPPROTO_TCP,
+            List.of(TCP_NODELAY, TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT, TCP_USER_TIMEOUT),
+            IPPROTO_IPV6,
+            List.of(IPV6_V6ONLY, IPV6_TCLASS));
 
     /** The library of sssd keeps this connection after each lookup of a user, and connects again if it is closed. */
     private static final String USER_DIRECTORY = "/var/lib/sss/pipes/nss";
@@ -146,7 +157,7 @@ final class SocketStates {
 
     private OpenFile.Content tcp(Description socket, SocketState state) throws Unmovable {
         if (state.state() == TCP_CLOSE && (FileCalls.events(socket.fd()) & POLLIN) != 0) {
-            return end(socket, new SocketState(TCP_CLOSE, socket.link(), "", BOTH_DIRECTIONS, 0, 0));
+            return end(socket, new SocketState(TCP_CLOSE, socket.link(), "", BOTH_DIRECTIONS, 0, 0, ""));
         }
         if (state.state() == TCP_LISTEN || state.state() == TCP_CLOSE) {
             byte[] address = SocketState.address(socket.fd(), Nr.GETSOCKNAME);
@@ -189,7 +200,10 @@ final class SocketStates {
             throw new Unmovable(Obstacle.BUSY, "has connections that are not accepted yet");
         }
         return new OpenFile.Unconnected(
-                kind(socket.fd()), SocketState.address(socket.fd(), Nr.GETSOCKNAME), listens ? state.backlog() : -1);
+                kind(socket.fd()),
+                SocketState.address(socket.fd(), Nr.GETSOCKNAME),
+                listens ? state.backlog() : -1,
+                state.file());
     }
 
     private static OpenFile.Content end(Description socket, SocketState state) throws Unmovable {
@@ -199,7 +213,13 @@ final class SocketStates {
             throw new Unmovable(Obstacle.BUSY, "has bytes that cannot be copied");
         }
         return new OpenFile.SocketEnd(
-                kind(socket.fd()), state.key(), state.peer(), head(queued, bytes), state.shutdown());
+                kind(socket.fd()),
+                state.key(),
+                state.peer(),
+                head(queued, bytes),
+                state.shutdown(),
+                SocketState.address(socket.fd(), Nr.GETSOCKNAME),
+                SocketState.address(socket.fd(), Nr.GETPEERNAME));
     }
 
     private static OpenFile.SocketKind kind(int fd) {

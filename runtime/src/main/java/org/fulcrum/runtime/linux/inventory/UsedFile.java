@@ -1,24 +1,29 @@
 package org.fulcrum.runtime.linux.inventory;
 
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.platform.job.Container;
 import org.fulcrum.runtime.platform.job.MountPlan;
 
 /** A file or directory that a job has open or mapped. */
 public final class UsedFile {
     private static final String DELETED = " (deleted)";
+    private static final int MAX_SEARCHED_ENTRIES = 10_000;
 
     private final int index;
     private final int pid;
     private final int fd;
     private final FileStatus status;
-    private final String link;
+    private String link;
+    private boolean isDeleted;
     private final Optional<Containers.Place> place;
     private final Set<Use> uses = EnumSet.noneOf(Use.class);
 
@@ -31,7 +36,11 @@ public final class UsedFile {
         /** The file is a standard stream. */
         STREAM,
         /** A process outside the job may write the file, or uses the same memory. */
-        OUTSIDER
+        OUTSIDER,
+        /** The job has locked the file. */
+        LOCKED,
+        /** The file is open for reading under a number that shells use for their scripts. */
+        SCRIPT
     }
 
     UsedFile(int index, int pid, int fd, Optional<Containers.Place> place) {
@@ -41,6 +50,7 @@ public final class UsedFile {
         this.place = place;
         status = FileStatus.of(fd);
         link = FileCalls.link(RUNTIME, "/proc/self/fd/" + fd);
+        isDeleted = link.endsWith(DELETED) || isRenamedByNfs(link);
     }
 
     public int index() {
@@ -75,12 +85,36 @@ public final class UsedFile {
 
     /** Returns the path under which the file was opened. */
     public String innerPath() {
-        return link.endsWith(DELETED) ? link.substring(0, link.length() - DELETED.length()) : link;
+        return isDeleted && link.endsWith(DELETED) ? link.substring(0, link.length() - DELETED.length()) : link;
     }
 
-    /** Returns whether the file has lost its path. NFS renames an open file instead of deleting it. */
+    /** Returns whether the file has lost the path under which it was opened, and no other name is known. */
     public boolean isDeleted() {
-        return link.endsWith(DELETED) || link.matches(".*/\\.nfs[0-9a-f]{24}");
+        return isDeleted;
+    }
+
+    /** NFS renames an open file instead of deleting it. */
+    private static boolean isRenamedByNfs(String path) {
+        return path.matches(".*/\\.nfs[0-9a-f]{24}");
+    }
+
+    /** Returns whether the file counts as deleted, but still has a name. Other processes can then see its bytes. */
+    public boolean hasUnknownName() {
+        return isDeleted && status.type() == S_IFREG && status.links() > (isRenamedByNfs(link) ? 1 : 0);
+    }
+
+    /** Searches some directories for a name of a file for which {@link #hasUnknownName} is true. */
+    public void findName(UserAgent agent, List<String> directories) {
+        directories.stream()
+                .distinct()
+                .flatMap(directory -> agent.list(directory, MAX_SEARCHED_ENTRIES).stream())
+                .filter(path -> !isRenamedByNfs(path))
+                .filter(path -> FileStatus.of(agent, path).map(FileStatus::key).equals(Optional.of(status.key())))
+                .findFirst()
+                .ifPresent(path -> {
+                    link = path;
+                    isDeleted = false;
+                });
     }
 
     public boolean has(Use use) {

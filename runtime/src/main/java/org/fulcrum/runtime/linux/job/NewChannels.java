@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.linux.job;
 
-import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
 import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
 import static org.fulcrum.runtime.abi.FileControl.TCSETS;
 import static org.fulcrum.runtime.abi.FileControl.TIOCGPTN;
@@ -12,11 +11,9 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.PollEvents.POLLOUT;
-import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEADDR;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
@@ -32,14 +29,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.OpenLines;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.OpenFile;
 
 /**
@@ -47,7 +47,7 @@ import org.fulcrum.runtime.platform.job.OpenFile;
  * closed with the pool. The methods return descriptors of the runtime.
  */
 final class NewChannels {
-    private static final int ADDRESS_BYTES = 28;
+
     private static final int PORT = 2;
     private static final int FILL_TIMEOUT_MILLIS = 500;
 
@@ -56,12 +56,20 @@ final class NewChannels {
     private final Map<String, Pair> pairs = new HashMap<>();
     private final Map<Integer, Integer> masters = new HashMap<>();
     private final Set<Integer> takenEnds = new HashSet<>();
-    private final List<Runnable> shutdowns = new ArrayList<>();
+    private final List<Runnable> lastSteps = new ArrayList<>();
+    private final Map<String, OpenFile.SocketEnd> socketsByKey = new HashMap<>();
+    private final SocketFiles socketFiles;
 
     /** Bytes that are written to {@code far} can be read from {@code near}. */
     private record Pair(int near, int far) {}
 
-    NewChannels(UserAgent agent, DescriptorPool pool) {
+    NewChannels(UserAgent agent, DescriptorPool pool, JobImage image) {
+        socketFiles = new SocketFiles(agent, image);
+        for (OpenFile file : image.openFiles()) {
+            if (file.content() instanceof OpenFile.SocketEnd end) {
+                socketsByKey.put(end.key(), end);
+            }
+        }
         this.agent = agent;
         this.pool = pool;
     }
@@ -116,48 +124,39 @@ final class NewChannels {
         });
         // A master reports the end of its input only if a slave was open.
         int slave = pool.add(agent.open("/dev/pts/" + FileCalls.number(master, TIOCGPTN), flags & O_ACCMODE));
+        OpenLines.put(master, slave, end.openLine());
         return end.isMaster() ? master : slave;
     }
 
     int connected(OpenFile.SocketEnd end) {
         Pair other = pairs.get(end.peer());
-        Pair pair = other == null ? connect(end.kind()) : new Pair(/* near= */ other.far(), /* far= */ other.near());
+        Pair pair = other == null ? connect(end) : new Pair(/* near= */ other.far(), /* far= */ other.near());
         pairs.put(end.key(), pair);
-        setOptions(pair.near(), end.kind());
+        if (end.kind().domain() == AF_UNIX) {
+            setOptions(pair.near(), end.kind());
+        } else { // a connection without SO_REUSEADDR would keep a listener from its port
+            lastSteps.add(() -> setOptions(pair.near(), end.kind()));
+        }
         if (end.queued().length > Descriptors.option(pair.far(), SO_SNDBUF) / 2) {
             Descriptors.setOption(pair.far(), SOL_SOCKET, SO_SNDBUF, end.queued().length);
         }
         fill(pair.far(), end.queued());
         if (end.shutdown() != 0) {
-            shutdowns.add(() -> Kernel.call(Nr.SHUTDOWN, pair.near(), end.shutdown() - 1L));
+            lastSteps.add(() -> Kernel.call(Nr.SHUTDOWN, pair.near(), end.shutdown() - 1L));
         }
         return pair.near();
     }
 
-    /** A TCP connection gets new ports on 127.0.0.1, so it never finds its ports taken. */
-    private Pair connect(OpenFile.SocketKind kind) {
-        String action = "connecting two sockets";
-        if (kind.domain() == AF_UNIX) {
+    private Pair connect(OpenFile.SocketEnd end) {
+        if (end.kind().domain() == AF_UNIX) {
             ByteBuffer ends = ints(0, 0);
-            agent.require(action, Nr.SOCKETPAIR, AF_UNIX, kind.type() | O_NONBLOCK, 0, ends);
+            agent.require(
+                    "connecting two sockets", Nr.SOCKETPAIR, AF_UNIX, end.kind().type() | O_NONBLOCK, 0, ends);
             return new Pair(take(ends.getInt(0)), take(ends.getInt(Integer.BYTES)));
         }
-        ByteBuffer address = struct(ADDRESS_BYTES).putInt(0, AF_INET).put(4, new byte[] {127, 0, 0, 1});
-        int listener = agent.require(action, Nr.SOCKET, AF_INET, SOCK_STREAM);
-        int client = agent.require(action, Nr.SOCKET, AF_INET, SOCK_STREAM);
-        agent.require(action, Nr.BIND, listener, address, ADDRESS_BYTES);
-        agent.require(action, Nr.LISTEN, listener, 1);
-        agent.require(action, Nr.GETSOCKNAME, listener, address, ints(ADDRESS_BYTES));
-        agent.require(action, Nr.CONNECT, client, address, ADDRESS_BYTES);
-        agent.require(action, Nr.GETSOCKNAME, client, address, ints(ADDRESS_BYTES));
-        agent.require(action, Nr.FCNTL, client, F_SETFL, O_NONBLOCK);
-        ByteBuffer accepted = struct(ADDRESS_BYTES);
-        int server = agent.require(action, Nr.ACCEPT4, listener, accepted, ints(ADDRESS_BYTES), O_NONBLOCK);
-        agent.call(Nr.CLOSE, listener);
-        if (!accepted.equals(address)) {
-            throw new IllegalStateException("another process has connected to a port of the job");
-        }
-        return new Pair(take(client), take(server));
+        NewConnection.Ends ends =
+                new NewConnection(agent).connect(end, Optional.ofNullable(socketsByKey.get(end.peer())));
+        return new Pair(take(ends.near()), take(ends.far()));
     }
 
     int unconnected(OpenFile.Unconnected socket) {
@@ -169,7 +168,9 @@ final class NewChannels {
         int copy = take(agent.require("dup", Nr.DUP, fd));
         setOptions(copy, socket.kind());
         byte[] address = socket.address();
-        if (address.length > 0) {
+        if (!socket.file().isEmpty()) {
+            socketFiles.bind(fd, socket);
+        } else if (address.length > 0) {
             String name = socket.kind().domain() == AF_UNIX
                     ? "a Unix socket"
                     : "port " + (int) ByteBuffer.wrap(address).getChar(PORT);
@@ -216,8 +217,8 @@ final class NewChannels {
         }
     }
 
-    /** Must follow the last end, because a connection takes no bytes after its shutdown. */
+    /** Must follow the last socket, because a connection takes no bytes after its shutdown. */
     void finish() {
-        shutdowns.forEach(Runnable::run);
+        lastSteps.forEach(Runnable::run);
     }
 }

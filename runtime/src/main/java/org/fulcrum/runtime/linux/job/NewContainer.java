@@ -23,7 +23,6 @@ import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.platform.job.Container;
-import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /**
  * Builds the mounts of a container. Its first process does this as the job's user, so the kernel allows only what that
@@ -86,12 +85,13 @@ record NewContainer(Container container, Agent first) {
     /** Fills the file systems in memory, and then makes mounts read-only. The agent must see the container's mounts. */
     void fill(UserAgent agent, ScratchWriter.Contents contents) throws IOException {
         ScratchWriter writer = new ScratchWriter(agent);
-        for (ScratchEntry entry : container.entries()) {
-            if (entry.type() != S_IFDIR || FileStatus.of(agent, entry.path()).isEmpty()) {
-                writer.create(entry, entry.path(), contents);
-            }
-        }
-        container.entries().reversed().forEach(entry -> writer.finish(entry, entry.path()));
+        writer.createAll(
+                container.entries().stream()
+                        .filter(entry -> entry.type() != S_IFDIR
+                                || FileStatus.of(agent, entry.path()).isEmpty())
+                        .toList(),
+                contents);
+        writer.finishAll(container.entries());
         container.mounts().forEach(mount -> setFlags(mount, AT_FDCWD, "/" + mount.point(), 0, mount.flags()));
     }
 

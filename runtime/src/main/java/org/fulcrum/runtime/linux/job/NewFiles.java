@@ -17,6 +17,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_TMPFILE;
 import static org.fulcrum.runtime.abi.OpenFlags.O_TRUNC;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
+import static org.fulcrum.runtime.abi.StatLayout.S_IALLUGO;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
 
@@ -46,7 +47,6 @@ import org.fulcrum.runtime.platform.job.JobImage;
 import org.fulcrum.runtime.platform.job.MemberFiles;
 import org.fulcrum.runtime.platform.job.OpenFile;
 import org.fulcrum.runtime.platform.job.Relay;
-import org.fulcrum.runtime.platform.job.ScratchEntry;
 import org.fulcrum.runtime.platform.job.Segment;
 
 /**
@@ -68,12 +68,15 @@ public final class NewFiles implements AutoCloseable {
     private final Map<String, Integer> pipesByRelay = new HashMap<>();
     private final BodyFiles mappedFiles = new BodyFiles();
 
+    /** The copied directories that the job has read to their ends. The old home refuses other offsets. */
+    private final List<Integer> completeListings = new ArrayList<>();
+
     /** Takes over an agent inside the job's namespaces. */
     public NewFiles(UserAgent agent, JobImage image, FileHashes hashes) {
         this.agent = agent;
         this.image = image;
         this.hashes = hashes;
-        channels = new NewChannels(agent, pool);
+        channels = new NewChannels(agent, pool, image);
     }
 
     /** Compares a file of another node with the local file of the same path, if the user may read that file. */
@@ -95,9 +98,7 @@ public final class NewFiles implements AutoCloseable {
     public void create(NewFamily family, ScratchWriter.Contents contents, Map<Integer, Integer> staged)
             throws IOException {
         ScratchWriter scratch = new ScratchWriter(agent);
-        for (ScratchEntry entry : image.scratch()) {
-            scratch.create(entry, entry.path(), contents);
-        }
+        scratch.createAll(image.scratch(), contents);
         for (JobFile file : image.files()) {
             Integer complete = staged.get(files.size());
             files.add(pool.add(complete == null ? find(file, contents) : agent.reopen(complete, O_PATH, "a copy")));
@@ -108,14 +109,15 @@ public final class NewFiles implements AutoCloseable {
         for (Segment segment : image.segments()) {
             new SegmentCalls(agent).create(family.agent(FamilyPlan.KEEPER), segment, contents);
         }
-        // Listeners come first, so that no new connection takes one of their ports.
+        // Connections come first, because each needs the port of its listener for a moment.
         Map<Integer, Integer> byIndex = new TreeMap<>();
         IntStream.range(0, image.openFiles().size())
                 .boxed()
-                .sorted(Comparator.comparing(i -> image.openFiles().get(i).content() instanceof OpenFile.SocketEnd))
+                .sorted(Comparator.comparing(i -> image.openFiles().get(i).content() instanceof OpenFile.Unconnected))
                 .forEach(i -> byIndex.put(i, open(image.openFiles().get(i))));
         openFiles.addAll(byIndex.values());
         channels.finish();
+        completeListings.forEach(FileCalls::skipEntries);
         for (int i = 0; i < openFiles.size(); i++) {
             Kernel.call(
                     Nr.FCNTL,
@@ -132,7 +134,7 @@ public final class NewFiles implements AutoCloseable {
                         mappedFiles.add(mapped.name(true), reopen(mapped.file(), O_RDWR));
                     }
                 });
-        image.scratch().reversed().forEach(entry -> scratch.finish(entry, entry.path()));
+        scratch.finishAll(image.scratch());
     }
 
     /** Opens files through the mounts of their container. Otherwise, a directory would lead out of the container. */
@@ -173,6 +175,11 @@ public final class NewFiles implements AutoCloseable {
                 int fd = FileCalls.noExecFlag(agent, "/tmp") == 0 ? agent.tryOpen("/tmp", O_TMPFILE | O_RDWR) : -1;
                 yield fill(fd < 0 ? createMemory(agent, "copy") : fd, contents);
             }
+            case JobFile.Unnamed unnamed -> {
+                int fd = agent.open(unnamed.directory(), O_TMPFILE | O_RDWR);
+                agent.changeMode(fd, unnamed.mode() & S_IALLUGO);
+                yield fill(fd, contents);
+            }
             case JobFile.Memory memory -> fill(createMemory(agent, memory.name()), contents);
         };
     }
@@ -205,6 +212,16 @@ public final class NewFiles implements AutoCloseable {
                 int fd = pool.add(reopen(regular.file(), file.flags()));
                 if (regular.offset() != 0) {
                     Kernel.check(Kernel.call(Nr.LSEEK, fd, regular.offset(), SEEK_SET), "setting the offset of a file");
+                }
+                yield fd;
+            }
+            case OpenFile.Listing listing -> {
+                int fd = pool.add(reopen(listing.file(), file.flags()));
+                if (image.files().get(listing.file()) instanceof JobFile.Shared) {
+                    Kernel.check(
+                            Kernel.call(Nr.LSEEK, fd, listing.offset(), SEEK_SET), "setting the offset of a directory");
+                } else {
+                    completeListings.add(fd);
                 }
                 yield fd;
             }

@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
@@ -23,19 +22,35 @@ import org.fulcrum.runtime.linux.agent.UserAgent;
 
 /**
  * Proves that another node sees the same file. This node locks a random byte far behind the file's end, and the other
- * node finds the lock. A lock on a file of the job could disturb the job's own locks, so directories come first.
+ * node finds the lock. A lock on a file of the job could disturb the job's own locks, so directories come first. If a
+ * file system keeps locks on each client, as BeeGFS does, a new file with a random name is the proof.
  */
 public final class SharingProof {
     private static final long FIRST_OFFSET = 1L << 61;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final UserAgent agent;
-    private final BiPredicate<String, Long> peerFindsLock;
-    private final Map<String, Boolean> directories = new HashMap<>();
+    private final Peer peer;
+    private final Map<String, Sharing> directories = new HashMap<>();
 
-    public SharingProof(UserAgent agent, BiPredicate<String, Long> peerFindsLock) {
+    /** The other node. */
+    public interface Peer {
+        /** Returns the result of {@link SharingProof#findsLock} there. */
+        boolean findsLock(String path, long offset);
+
+        /** Returns whether the job's user finds a file there. */
+        boolean findsFile(String path);
+    }
+
+    private enum Sharing {
+        NONE,
+        FILES,
+        LOCKS
+    }
+
+    public SharingProof(UserAgent agent, Peer peer) {
         this.agent = agent;
-        this.peerFindsLock = peerFindsLock;
+        this.peer = peer;
     }
 
     /** Answers the question of the other node. */
@@ -49,37 +64,55 @@ public final class SharingProof {
 
     /** Returns whether both nodes see the same file under a path. */
     public boolean isShared(String path, FileStatus status) {
+        return sharingOf(path, status) != Sharing.NONE;
+    }
+
+    /** Returns whether a lock on a file also counts on the other node. */
+    public boolean sharesLocks(String path, FileStatus status) {
+        return sharingOf(path, status) == Sharing.LOCKS;
+    }
+
+    private Sharing sharingOf(String path, FileStatus status) {
         if (status.type() == S_IFDIR) {
-            return isSharedDirectory(path);
+            return sharingOfDirectory(path);
         }
         String directory = FileCalls.parent(path);
         boolean isMountPoint = FileStatus.of(agent, directory)
                 .filter(parent -> parent.device() == status.device())
                 .isEmpty();
-        return !isMountPoint && isSharedDirectory(directory) || showsLock(path, 0);
+        Sharing ofDirectory = isMountPoint ? Sharing.NONE : sharingOfDirectory(directory);
+        return ofDirectory == Sharing.NONE ? probe(path, 0) : ofDirectory;
+    }
+
+    /** Returns whether both nodes see the same directory under a path. */
+    public boolean isSharedDirectory(String path) {
+        return sharingOfDirectory(path) != Sharing.NONE;
     }
 
     /**
      * NFS and FUSE do not send the locks of directories to the server, so a new file must prove such a directory. That
      * file is open for writing. Otherwise, NFS 4 delegates it to each client, which then keeps its locks to itself.
      */
-    public boolean isSharedDirectory(String path) {
+    private Sharing sharingOfDirectory(String path) {
         return directories.computeIfAbsent(
                 path,
-                _ -> showsLock(path, 0)
-                        || showsLock(
-                                path + "/.fulcrum-" + Long.toHexString(RANDOM.nextLong()), O_CREAT | O_EXCL | O_RDWR));
+                _ -> probe(path, 0) == Sharing.LOCKS
+                        ? Sharing.LOCKS
+                        : probe(path + "/.fulcrum-" + Long.toHexString(RANDOM.nextLong()), O_CREAT | O_EXCL | O_RDWR));
     }
 
-    private boolean showsLock(String path, int creation) {
+    private Sharing probe(String path, int creation) {
         long fd = agent.call(Nr.OPEN, path, O_NONBLOCK | O_NOCTTY | creation, 0600);
         if (fd < 0) {
-            return false;
+            return Sharing.NONE;
         }
         try {
             long offset = FIRST_OFFSET + RANDOM.nextLong(FIRST_OFFSET);
-            return agent.call(Nr.FCNTL, fd, F_OFD_SETLK, FileCalls.lock(F_RDLCK, offset, 1)) == 0
-                    && peerFindsLock.test(path, offset);
+            if (agent.call(Nr.FCNTL, fd, F_OFD_SETLK, FileCalls.lock(F_RDLCK, offset, 1)) == 0
+                    && peer.findsLock(path, offset)) {
+                return Sharing.LOCKS;
+            }
+            return creation != 0 && peer.findsFile(path) ? Sharing.FILES : Sharing.NONE;
         } finally {
             agent.call(Nr.CLOSE, fd);
             if (creation != 0) {

@@ -23,7 +23,7 @@ final class ContainerFiles implements AutoCloseable {
     ContainerFiles(Agent root, JobUser user, Containers.Found found) {
         this.found = found;
         agent = new UserAgent(root.fork(0, 0, SIGCHLD), user, found.firstPid());
-        listing = new ScratchListing(agent, List.of(), 0);
+        listing = new ScratchListing(agent);
     }
 
     /** Lists the file systems in memory. Must be called first. */

@@ -9,13 +9,9 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -31,6 +28,7 @@ import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.inventory.JobInventory;
+import org.fulcrum.runtime.linux.inventory.JobScope;
 import org.fulcrum.runtime.linux.inventory.ScratchListing;
 import org.fulcrum.runtime.linux.inventory.UsedFile;
 import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
@@ -44,16 +42,14 @@ import org.fulcrum.runtime.platform.job.Obstacle;
 /**
  * Decides how the new home gets each file of a job. Remembers the answers of that node, so that the pause needs few.
  */
-final class FileSources {
+final class FileSources implements SharingProof.Peer {
     private static final Duration HASH_TIMEOUT = Duration.ofSeconds(10);
     private static final long HASH_POLL_NANOS = 200_000_000;
     private static final String MEMFD = "/memfd:";
     private static final int MAX_NAME_CHARS = 249;
 
-    /** The header of a database with a rollback journal. SQLite compares its inode number before each transaction. */
-    private static final Pattern SQLITE_WITH_JOURNAL = Pattern.compile("(?s)SQLite format 3\\x00..\\x01");
-
-    private static final int SQLITE_START_BYTES = 19;
+    /** The kernel's name for a file from O_TMPFILE. */
+    private static final Pattern UNNAMED = Pattern.compile("#[0-9]+");
 
     private final UserAgent agent;
     private final FileHashes hashes;
@@ -66,14 +62,22 @@ final class FileSources {
         this.agent = agent;
         this.hashes = hashes;
         this.target = target;
-        proof = new SharingProof(agent, this::targetFindsLock);
+        proof = new SharingProof(agent, this);
     }
 
-    private boolean targetFindsLock(String path, long offset) {
+    @Override
+    public boolean findsLock(String path, long offset) {
+        return targetFinds(new JobMessage.FindLock(path, offset));
+    }
+
+    @Override
+    public boolean findsFile(String path) {
+        return targetFinds(new JobMessage.FindFile(path));
+    }
+
+    private boolean targetFinds(JobMessage question) {
         try {
-            return target.orElseThrow()
-                    .ask(new JobMessage.FindLock(path, offset), JobMessage.Found.class)
-                    .seen();
+            return target.orElseThrow().ask(question, JobMessage.Found.class).seen();
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
@@ -155,8 +159,11 @@ final class FileSources {
 
     /** Returns the source of a file, or adds a finding to the inventory. */
     JobFile sourceOf(UsedFile file, JobInventory inventory, ScratchListing scratch) {
-        String path = file.path();
         Optional<String> scratchPath = scratch.pathOf(file);
+        if (scratchPath.isEmpty() && file.has(Use.OPEN) && file.hasUnknownName()) {
+            findName(file, inventory);
+        }
+        String path = file.path();
         boolean isDirectory = file.status().type() == S_IFDIR;
         if (isOfKernel(file)) {
             return new JobFile.Local(path);
@@ -168,6 +175,15 @@ final class FileSources {
             return new JobFile.Equal(equal.get());
         }
         if (hasPath && (target.isEmpty() || proof.isShared(path, file.status()))) {
+            if (file.has(Use.LOCKED) && target.isPresent() && !proof.sharesLocks(path, file.status())) {
+                inventory
+                        .findings()
+                        .block(
+                                Obstacle.DESCRIPTOR,
+                                file.pid(),
+                                "its lock on " + path
+                                        + " counts only on this node; wait until the job has released it");
+            }
             boolean isClosedToUser = file.has(Use.STREAM) && agent.call(Nr.ACCESS, path, W_OK) != 0;
             return isClosedToUser
                     ? refuse(file, inventory, Obstacle.STREAM, "was opened with rights that the job's user lacks")
@@ -179,16 +195,14 @@ final class FileSources {
                     file, inventory, Obstacle.OUTSIDER, "is a local file that a process outside the job uses too");
         }
         if (scratchPath.isPresent()) {
-            if (file.has(Use.OPEN) && file.has(Use.WRITTEN) && !file.isDeleted() && checksItsInode(file)) {
-                inventory
-                        .findings()
-                        .block(
-                                Obstacle.LOCAL_FILE,
-                                file.pid(),
-                                path
-                                        + " is an open database of SQLite, which refuses to write to a copy; keep it on shared storage, or use journal_mode=WAL");
-            }
             return new JobFile.Local(scratchPath.get());
+        }
+        if (file.has(Use.WRITTEN) && file.hasUnknownName()) {
+            return refuse(
+                    file,
+                    inventory,
+                    Obstacle.LOCAL_FILE,
+                    "was renamed with a hard link, and its new name was not found");
         }
         if (isDirectory && hasPath && agent.call(Nr.ACCESS, path, W_OK) != 0) {
             return new JobFile.Local(path); // a directory of the system
@@ -205,24 +219,30 @@ final class FileSources {
                             "the target may lack " + path
                                     + "; the open file is copied, but the job may fail to open it again");
         }
-        return equal.<JobFile>map(JobFile.Equal::new).orElseGet(() -> copyOf(file));
+        return equal.<JobFile>map(JobFile.Equal::new).orElseGet(() -> copyOf(file, inventory.scope(), scratch));
     }
 
-    private boolean checksItsInode(UsedFile file) {
-        if (file.status().type() != S_IFREG) {
-            return false;
-        }
-        try (DescriptorPool pool = new DescriptorPool()) {
-            ByteBuffer start = struct(SQLITE_START_BYTES);
-            RUNTIME.call(Nr.READ, pool.add(agent.tryReopen(file.fd(), O_RDONLY)), start, SQLITE_START_BYTES);
-            return SQLITE_WITH_JOURNAL
-                    .matcher(new String(head(start, SQLITE_START_BYTES), StandardCharsets.ISO_8859_1))
-                    .matches();
-        }
+    /** A file can outlive the name under which the job has opened it, as after {@code ln} and {@code rm}. */
+    private void findName(UsedFile file, JobInventory inventory) {
+        Stream<String> workingDirectories = inventory.filesByPid().values().stream()
+                .map(files -> inventory.files().get(files.directory()).path());
+        file.findName(
+                agent,
+                Stream.concat(Stream.of(FileCalls.parent(file.path())), workingDirectories)
+                        .toList());
     }
 
-    private JobFile copyOf(UsedFile file) {
+    private JobFile copyOf(UsedFile file, JobScope scope, ScratchListing scratch) {
         String path = file.path();
+        if (file.isDeleted() && UNNAMED.matcher(FileCalls.name(path)).matches()) {
+            String directory = FileCalls.parent(path);
+            boolean arrives = scope.isScratch(directory)
+                    ? FileStatus.of(agent, directory).filter(scratch::lists).isPresent()
+                    : target.isPresent() && proof.isSharedDirectory(directory);
+            if (arrives && agent.call(Nr.ACCESS, directory, W_OK) == 0) {
+                return new JobFile.Unnamed(directory, file.status().mode());
+            }
+        }
         if (!path.startsWith(MEMFD) && !FileCalls.isIn(path, "/dev") && path.startsWith("/")) {
             return new JobFile.Copy(path);
         }

@@ -26,6 +26,8 @@ import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.guest.MemoryPromises;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.job.EarlyProcesses;
 import org.fulcrum.runtime.linux.job.NewFamily;
@@ -95,6 +97,14 @@ final class JobArrival implements AutoCloseable {
                 case JobMessage.Offer again -> continues = admit(again);
                 case JobMessage.FindLock lock ->
                     link.send(new JobMessage.Found(SharingProof.findsLock(agent(), lock.path(), lock.offset())));
+                case JobMessage.FindFile file ->
+                    link.send(new JobMessage.Found(
+                            FileStatus.fromServer(agent(), file.path()).isPresent()));
+                case JobMessage.FindRoom room ->
+                    link.send(new JobMessage.Rooms(room.directories().stream()
+                            .filter(context.home().scratchDirectories()::contains)
+                            .flatMap(directory -> FileCalls.roomIn(agent(), directory).stream())
+                            .toList()));
                 case JobMessage.Compare compare ->
                     link.send(new JobMessage.Compared(compare.files().stream()
                             .map(file ->

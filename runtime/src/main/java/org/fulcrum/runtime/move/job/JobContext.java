@@ -38,6 +38,7 @@ record JobContext(
         Pumps pumps,
         MoveEstimate estimate,
         MoveActivities activities,
+        NeighbourJobs neighbours,
         JobHome home) {
 
     String self() {

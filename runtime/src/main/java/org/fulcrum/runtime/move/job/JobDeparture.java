@@ -187,7 +187,7 @@ final class JobDeparture {
                 throw new MoveFailed("ended", "the job has ended", true);
             }
             context.reached(JobFaultPoint.JOB_FROZEN);
-            try (JobExamination.Result found = examination.examine(members, false)) {
+            try (JobExamination.Result found = examination.examineFrozen(members)) {
                 List<Reason> blockers = blockers(found.reasons());
                 if (!blockers.isEmpty()) {
                     return blockers;
@@ -214,7 +214,10 @@ final class JobDeparture {
                                     handover.record().copy().keeper(),
                                     sender.locks(),
                                     sender.pendingSignals(),
-                                    job.keeperPid() == 0 ? found.scratch() : List.of()));
+                                    job.keeperPid() == 0 ? sender.sentScratch() : List.of(),
+                                    examination.namedPaths(found),
+                                    sender.errorFile(),
+                                    List.of()));
                 }
                 return blockers;
             }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
@@ -17,6 +16,7 @@ import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.inventory.Containers;
+import org.fulcrum.runtime.linux.inventory.CopyChecks;
 import org.fulcrum.runtime.linux.inventory.JobFindings;
 import org.fulcrum.runtime.linux.inventory.JobInventory;
 import org.fulcrum.runtime.linux.inventory.JobScope;
@@ -45,7 +45,6 @@ final class JobExamination implements AutoCloseable {
     /** A running job changes while it is examined. A blocker counts only if this many examinations find it. */
     private static final int ATTEMPTS = 3;
 
-    private static final int MAX_NAMED_FILES = 5;
     private static final int MAX_PROCESSES = 4_096;
 
     private final JobContext context;
@@ -55,6 +54,7 @@ final class JobExamination implements AutoCloseable {
     private final Agent root;
     private final UserAgent agent;
     private final FileSources sources;
+    private final JobScratch scratch;
 
     /**
      * The result of one examination. Must be closed soon.
@@ -79,12 +79,12 @@ final class JobExamination implements AutoCloseable {
             return systemV.segments().stream().mapToLong(Segment::usedBytes).sum()
                     + containers.stream()
                             .flatMap(container -> container.entries().stream())
-                            .mapToLong(ScratchEntry::size)
+                            .mapToLong(ScratchEntry::usedBytes)
                             .sum()
                     + scratch.stream()
                             .filter(entry ->
                                     entry.hasContent() && (!onlyMemory || FileCalls.isIn(entry.path(), "/dev/shm")))
-                            .mapToLong(ScratchEntry::size)
+                            .mapToLong(ScratchEntry::usedBytes)
                             .sum()
                     + inventory.files().stream()
                             .filter(file -> onlyMemory
@@ -118,6 +118,7 @@ final class JobExamination implements AutoCloseable {
             throw e;
         }
         sources = new FileSources(agent, context.moves().hashes(), target);
+        scratch = new JobScratch(context, job, agent);
     }
 
     Agent root() {
@@ -159,7 +160,7 @@ final class JobExamination implements AutoCloseable {
         boolean isAccepted = Verdict.of(answer, 0, 0).possible();
         Optional<JobFindings> earlier = Optional.empty();
         for (int attempt = 1; isAccepted && attempt <= ATTEMPTS; attempt++) {
-            try (Result result = examine(context.home().members(job), waitsForHashes && attempt == 1)) {
+            try (Result result = examine(context.home().members(job), waitsForHashes && attempt == 1, false)) {
                 earlier.ifPresent(result.inventory().findings()::retainBlockersOf);
                 earlier = Optional.of(result.inventory().findings());
                 List<Reason> lasting = result.reasons().stream()
@@ -210,7 +211,20 @@ final class JobExamination implements AutoCloseable {
                 .reasons();
     }
 
-    Result examine(Set<Integer> members, boolean waitsForHashes) throws IOException {
+    Result examineRunning(Set<Integer> members) throws IOException {
+        return examine(members, false, false);
+    }
+
+    Result examineFrozen(Set<Integer> members) throws IOException {
+        return examine(members, false, true);
+    }
+
+    /** Returns the scratch entries of a result that the job has named. */
+    List<String> namedPaths(Result result) {
+        return scratch.namedPaths(result.scratch());
+    }
+
+    private Result examine(Set<Integer> members, boolean waitsForHashes, boolean isFrozen) throws IOException {
         int model = job.keeperPid() == 0 ? JobUnits.parent() : job.keeperPid();
         Pumps.Snapshot pumps = context.pumps().snapshot(job.id());
         JobScope scope = new JobScope(
@@ -221,7 +235,8 @@ final class JobExamination implements AutoCloseable {
                 options.nohup(),
                 job.outputName(),
                 job.id() + "-" + job.epoch() + "-",
-                pumps.contentByPipe());
+                pumps.contentByPipe(),
+                isFrozen);
         JobInventory inventory = JobInventory.of(members, scope);
         List<ContainerFiles> containers = new ArrayList<>();
         try {
@@ -235,38 +250,23 @@ final class JobExamination implements AutoCloseable {
             }
             long sinceMillis = job.keeperPid() == 0 ? job.startedMillis() - START_TOLERANCE_MILLIS : 0;
             SystemVObjects systemV = new SystemVObjects(agent, inventory, members, sinceMillis);
-            ScratchListing scratch = new ScratchListing(agent, inventory.files(), sinceMillis);
-            scope.scratchDirectories().forEach(directory -> scratch.add(directory, directory));
-            warnOfOlderFiles(scratch.leftBehind(), inventory.findings());
+            ScratchListing listing = scratch.list(inventory, sinceMillis);
             sources.checkTemporaryDirectories(members, inventory);
             sources.compare(inventory, waitsForHashes);
-            return new Result(
-                    inventory,
-                    scratch.entries(),
-                    inventory.files().stream()
-                            .map(file -> containers.stream().anyMatch(container -> container.owns(file))
-                                    ? new JobFile.InContainer()
-                                    : sources.sourceOf(file, inventory, scratch))
-                            .toList(),
-                    containers,
-                    systemV,
-                    pumps.relays());
+            List<JobFile> files = inventory.files().stream()
+                    .map(file -> containers.stream().anyMatch(container -> container.owns(file))
+                            ? new JobFile.InContainer()
+                            : sources.sourceOf(file, inventory, listing))
+                    .toList();
+            new CopyChecks(agent, inventory, files).check(listing.entries());
+            if (target.isPresent() && !isFrozen) {
+                JobScratch.checkRoom(target.get(), inventory, listing.entries(), files);
+            }
+            return new Result(inventory, listing.entries(), files, containers, systemV, pumps.relays());
         } catch (IOException | RuntimeException e) {
             containers.forEach(ContainerFiles::close);
             inventory.close();
             throw e;
-        }
-    }
-
-    private static void warnOfOlderFiles(List<String> paths, JobFindings findings) {
-        if (!paths.isEmpty()) {
-            String more = paths.size() > MAX_NAMED_FILES ? " and " + (paths.size() - MAX_NAMED_FILES) + " more" : "";
-            findings.warn(
-                    Obstacle.SCRATCH,
-                    0,
-                    "these files of the user are older than the job, and stay behind: "
-                            + paths.stream().limit(MAX_NAMED_FILES).collect(Collectors.joining(", ")) + more
-                            + "; `touch` a file to take it along");
         }
     }
 

@@ -13,6 +13,9 @@ public interface JobHome {
     /** Returns the processes that a job has right now, including zombies, orphans and deputies. */
     Set<Integer> members(Job job);
 
+    /** Returns the living jobs whose home is this node. */
+    List<Job> runningJobs();
+
     /** Returns the stream port of a node of the local site, which may be this node. Empty if the node is absent. */
     Optional<InetSocketAddress> streamPort(String node);
 

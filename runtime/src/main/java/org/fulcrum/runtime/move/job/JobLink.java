@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.move.job;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 
 import java.io.IOException;
@@ -12,6 +11,7 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.linux.agent.FileDigest;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.net.FrameStream;
@@ -140,22 +140,28 @@ final class JobLink implements AutoCloseable {
         return Optional.of(stream.payload());
     }
 
-    /** Sends a file of the user. Another job of the user may have removed the file meanwhile. */
-    void sendFile(UserAgent agent, String path) throws IOException {
-        int fd = agent.tryOpen(path, O_NONBLOCK | O_NOFOLLOW);
+    /** Sends a scratch file, and returns its digest. Another job of the user may have removed the file meanwhile. */
+    Optional<String> sendFile(UserAgent agent, String path) throws IOException {
+        int fd = agent.tryRead(path, O_NONBLOCK);
         if (fd == -Errno.ENOENT) {
             send(new JobMessage.FileEnd(-1));
-        } else {
-            sendAndClose((int) Kernel.check(fd, "reading " + path + " as the job's user"));
+            return Optional.empty();
         }
+        FileDigest digest = new FileDigest();
+        sendAndClose((int) Kernel.check(fd, "reading " + path + " as the job's user"), Optional.of(digest));
+        return Optional.of(digest.value());
     }
 
     /** Sends the content of an open file, without its holes. */
     void sendAndClose(int fd) throws IOException {
+        sendAndClose(fd, Optional.empty());
+    }
+
+    private void sendAndClose(int fd, Optional<FileDigest> digest) throws IOException {
         try {
             long size = FileStatus.of(fd).size();
             for (PageRun run : SharedPages.contentRuns(fd, 0, size)) {
-                sendRange(fd, run.start(), run.end());
+                sendRange(fd, run.start(), Math.min(size, run.end()), digest);
             }
             send(new JobMessage.FileEnd(size));
         } finally {
@@ -166,11 +172,11 @@ final class JobLink implements AutoCloseable {
     /** Sends the content of a file through the job's own descriptor. A search for holes would change its offset. */
     void sendWithHoles(int fd) throws IOException {
         long size = FileStatus.of(fd).size();
-        sendRange(fd, 0, size);
+        sendRange(fd, 0, size, Optional.empty());
         send(new JobMessage.FileEnd(size));
     }
 
-    private void sendRange(int fd, long start, long end) throws IOException {
+    private void sendRange(int fd, long start, long end, Optional<FileDigest> digest) throws IOException {
         NativeMemory content = frame();
         for (long offset = start; offset < end; ) {
             long wanted = Math.min(CONTENT_BYTES, end - offset);
@@ -179,6 +185,9 @@ final class JobLink implements AutoCloseable {
                     "reading a file of the job");
             if (got == 0) {
                 return;
+            }
+            if (digest.isPresent()) {
+                digest.get().add(offset, content.buffer().slice(FrameHeader.BYTES, (int) got));
             }
             sendFrame(offset, (int) got);
             offset += got;
@@ -226,6 +235,13 @@ final class JobLink implements AutoCloseable {
         }
         long size = received(JobMessage.FileEnd.class).size();
         return size >= 0 && Kernel.check(Kernel.call(Nr.FTRUNCATE, fd, size), action) == 0;
+    }
+
+    /** Drops the rest of a content that {@link #receiveFile} could not write. */
+    void skipRestOfFile() throws IOException {
+        while (stream.type() == CONTENT) {
+            stream.receive();
+        }
     }
 
     @Override

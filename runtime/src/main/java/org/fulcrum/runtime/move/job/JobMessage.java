@@ -5,6 +5,7 @@ import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
@@ -30,7 +31,16 @@ public sealed interface JobMessage {
     /** Asks whether the receiver sees a lock. The answer is {@link Found}. */
     record FindLock(String path, long offset) implements JobMessage {}
 
-    /** The answer to {@link FindLock}. */
+    /** Asks whether the receiver sees a file. The answer is {@link Found}. */
+    record FindFile(String path) implements JobMessage {}
+
+    /** Asks for the free room in scratch directories. The answer is {@link Rooms}. */
+    record FindRoom(List<String> directories) implements JobMessage {}
+
+    /** One result per directory that the sender has as a scratch directory. */
+    record Rooms(List<FileCalls.Room> rooms) implements JobMessage {}
+
+    /** The answer to {@link FindLock} and {@link FindFile}. */
     record Found(boolean seen) implements JobMessage {}
 
     /** Asks whether the receiver has equal files. The answer is {@link Compared}. */
@@ -85,14 +95,22 @@ public sealed interface JobMessage {
     /** Waits for the end of a job. The answer is {@link Ended} or {@link Elsewhere}. */
     record AwaitEnd(String jobId) implements JobMessage {}
 
+    /** Waits for the end of the processes that have outlived a job's first process. The answer is {@link Ended}. */
+    record AwaitSurvivors(String jobId) implements JobMessage {}
+
     /** The job is not on the sender. The name of its next home is empty if the sender does not know it. */
     record Elsewhere(String node) implements JobMessage {}
 
     /**
      * The job's status of wait(2), and the scratch directories that still exist, with their entries. {@link Fetch} and
      * {@link Done} follow.
+     *
+     * @param hasSurvivors whether processes of the job still run, so that the files may change again
+     * @param failure why the files cannot be listed; else empty
      */
-    record Ended(int waitStatus, List<String> directories, List<ScratchEntry> scratch) implements JobMessage {}
+    record Ended(
+            int waitStatus, List<String> directories, List<ScratchEntry> scratch, boolean hasSurvivors, String failure)
+            implements JobMessage {}
 
     /** Asks for the content of a scratch file. */
     record Fetch(String path) implements JobMessage {}

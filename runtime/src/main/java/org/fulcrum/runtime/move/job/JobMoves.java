@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.platform.job.ReturnState;
 
 /** Moves whole jobs from and to this node. Thread-safe. */
 public interface JobMoves extends JobTransport {
@@ -54,6 +55,9 @@ public interface JobMoves extends JobTransport {
 
     /** Returns the directories with the scratch files of a job that has moved to this node, as far as they exist. */
     List<String> scratchDirectories(Job job);
+
+    /** Returns the state of the files of a job whose first home is this node. Empty if there is nothing to report. */
+    Optional<ReturnState> returnOf(String jobId);
 
     /** Returns the jobs that have left, but use streams of this node. */
     Set<String> relayedJobs();

@@ -40,6 +40,7 @@ record JobPort(JobContext context, Handovers handovers, MoveRecords records, Rel
             }
             case JobMessage.Signal signal -> link.send(stubs.signal(signal));
             case JobMessage.AwaitEnd await -> stubs.awaitEnd(link, await.jobId());
+            case JobMessage.AwaitSurvivors await -> stubs.awaitSurvivors(link, await.jobId());
             case JobMessage.Connect connect -> relays.serve(link, connect.relayId());
             default -> throw new IOException("a connection cannot begin with this message");
         }

@@ -60,7 +60,7 @@ final class JobPrecopy implements AutoCloseable {
                             () -> Preflight.stopBlocker(pid).map(Reason::text)));
         }
         List<SharedMemory> files;
-        try (JobExamination.Result found = examination.examine(members, false)) {
+        try (JobExamination.Result found = examination.examineRunning(members)) {
             files = shared.open(found, examination.agent());
             early = plan(found.inventory()).map(births -> EarlyFamily.of(births, processes.keySet()));
         }

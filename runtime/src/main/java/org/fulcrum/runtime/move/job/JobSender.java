@@ -1,12 +1,19 @@
 package org.fulcrum.runtime.move.job;
 
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.inventory.JobInventory;
@@ -39,6 +46,7 @@ final class JobSender {
     private final JobPrecopy precopy;
     private final boolean isStaged;
     private final List<Captured> members;
+    private final Map<String, String> scratchDigests = new HashMap<>();
 
     private record Captured(FrozenMember frozen, CapturedProcess process, JobImage.Member member) {}
 
@@ -123,14 +131,14 @@ final class JobSender {
         List<Integer> stagedFiles = precopy.shared().indexesIn(found);
         link.send(new JobMessage.Build(
                 image, Clocks.of(scope.firstPid()), Clocks.rawLeadNanos(), HomeProcess.vdso(), isStaged, stagedFiles));
-        sendContents(agent, found.scratch());
+        scratchDigests.putAll(sendContents(agent, found.scratch()));
         for (UsedFile file : inventory.files()) {
             if (found.files().get(file.index()).isCopied() && !stagedFiles.contains(file.index())) {
                 sendCopy(file);
             }
         }
         for (ContainerFiles container : found.containers()) {
-            sendContents(container.agent(), container.entries());
+            Map<String, String> unusedDigests = sendContents(container.agent(), container.entries());
         }
         for (Segment segment : image.segments()) {
             link.sendAndClose(new SegmentCalls(agent).open(segment));
@@ -151,16 +159,33 @@ final class JobSender {
         if (fd < 0 && Kernel.call(Nr.PREAD64, file.fd(), 0, 0, 0) == 0) {
             link.sendWithHoles(file.fd());
         } else {
-            link.sendAndClose((int) Kernel.check(fd, "opening " + file.path() + " as the job's user"));
+            link.sendAndClose(fd < 0 ? agent.reopen(file.fd(), O_RDONLY, file.path()) : fd);
         }
     }
 
-    private void sendContents(UserAgent reader, List<ScratchEntry> entries) throws IOException {
+    /** Returns the digests of the files that still exist, by their paths. */
+    private Map<String, String> sendContents(UserAgent reader, List<ScratchEntry> entries) throws IOException {
+        Map<String, String> digests = new HashMap<>();
         for (ScratchEntry entry : entries) {
             if (entry.hasContent()) {
-                link.sendFile(reader, entry.path());
+                link.sendFile(reader, entry.path()).ifPresent(digest -> digests.put(entry.path(), digest));
             }
         }
+        return digests;
+    }
+
+    /** Returns the scratch entries with the digests of the bytes that {@link #send} has sent. */
+    List<ScratchEntry> sentScratch() {
+        return ScratchEntry.withDigests(found.scratch(), path -> Optional.ofNullable(scratchDigests.get(path)));
+    }
+
+    /** Returns the path of the first process's standard error; empty unless that is a file with a name. */
+    String errorFile() {
+        String descriptor = "/proc/" + inventory.scope().firstPid() + "/fd/2";
+        return FileStatus.ofTarget(descriptor)
+                .filter(status -> status.type() == S_IFREG && status.links() > 0)
+                .map(_ -> FileCalls.link(RUNTIME, descriptor))
+                .orElse("");
     }
 
     /** Uses a new descriptor if possible, so that an error of an earlier write still reaches the job's own fsync. */

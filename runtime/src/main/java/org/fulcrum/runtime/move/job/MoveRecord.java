@@ -10,6 +10,7 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.linux.job.NewFamily;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.platform.job.JobUser;
+import org.fulcrum.runtime.platform.job.ReturnState;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /**
@@ -25,10 +26,24 @@ public record MoveRecord(
      *
      * @param movedSignals mask of the signals that were pending in the first process
      * @param scratch at the first home, the entries that have moved with the job
+     * @param namedPaths those of the entries that the job has named
+     * @param errorFile at the first home, the path of the job's standard error if that is a file; else empty
+     * @param returned at the first home, one element if the return of the files needs the owner's attention
      */
-    public record Copy(ProcessId keeper, List<FrozenCopy.Locks> locks, long movedSignals, List<ScratchEntry> scratch) {
+    public record Copy(
+            ProcessId keeper,
+            List<FrozenCopy.Locks> locks,
+            long movedSignals,
+            List<ScratchEntry> scratch,
+            List<String> namedPaths,
+            String errorFile,
+            List<ReturnState> returned) {
         static Copy of(ProcessId keeper, List<FrozenCopy.Locks> locks) {
-            return new Copy(keeper, locks, 0, List.of());
+            return new Copy(keeper, locks, 0, List.of(), List.of(), "", List.of());
+        }
+
+        Copy with(ReturnState outcome) {
+            return new Copy(keeper, locks, movedSignals, scratch, namedPaths, errorFile, List.of(outcome));
         }
     }
 

@@ -76,7 +76,7 @@ final class MoveRecords {
                 .toList();
     }
 
-    private long storedMillis(MoveRecord record) {
+    long storedMillis(MoveRecord record) {
         return files.fileOf(record.moveId()).toFile().lastModified();
     }
 

@@ -41,6 +41,7 @@ import org.fulcrum.runtime.move.steps.MoveActivities;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.move.steps.MoveProgress;
 import org.fulcrum.runtime.platform.job.Obstacle;
+import org.fulcrum.runtime.platform.job.ReturnState;
 import org.fulcrum.runtime.wire.Frames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +55,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     private final MoveRecords records;
     private final Pumps pumps;
     private final Map<ProcessId, String> jobsByStub = new ConcurrentHashMap<>();
+    private final Map<String, ReturnState> returns = new ConcurrentHashMap<>();
     private final Set<String> ordered = ConcurrentHashMap.newKeySet();
     private volatile Optional<Started> started = Optional.empty();
 
@@ -73,9 +75,19 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         Agent.Programs programs = new Agent.Programs(
                 NativePrograms.unpack("fulcrum-job", directory), NativePrograms.unpack("fulcrum-keeper", directory));
         pumps = new Pumps(settings.runDirectory());
-        contextOf = home -> new JobContext(
-                settings, moves, admission, processes, bringHome, programs, pumps, estimate, activities, home);
         records = new MoveRecords(settings.stateDirectory());
+        contextOf = home -> new JobContext(
+                settings,
+                moves,
+                admission,
+                processes,
+                bringHome,
+                programs,
+                pumps,
+                estimate,
+                activities,
+                new NeighbourJobs(home, records),
+                home);
     }
 
     @Override
@@ -110,13 +122,34 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     private void connectCaller(MoveRecord record) {
         started.orElseThrow().relays().connect(record);
         ProcessId stub = record.firstProcess();
+        String jobId = record.job().id();
         if (record.hasStub() && stub.isAlive()) {
-            jobsByStub.put(stub, record.job().id());
-            Thread.ofPlatform().daemon().name("stub " + record.job().id()).start(() -> {
-                new StubLink(context(), record, started.orElseThrow().shutdown()).run();
+            jobsByStub.put(stub, jobId);
+            returns.put(jobId, new ReturnState(ReturnState.PENDING, context().self(), ""));
+            Thread.ofPlatform().daemon().name("stub " + jobId).start(() -> {
+                StubLink link = new StubLink(
+                        context(), records, record, started.orElseThrow().shutdown());
+                link.run();
+                noteReturn(record.moveId());
                 jobsByStub.remove(stub);
+                link.returnLaterChanges();
+                noteReturn(record.moveId());
             });
+        } else if (record.hasStub()) {
+            noteReturn(record.moveId());
         }
+    }
+
+    private void noteReturn(String moveId) {
+        records.get(moveId)
+                .ifPresent(record -> returns.compute(
+                        record.job().id(),
+                        (_, _) -> record.copy().returned().stream().findFirst().orElse(null)));
+    }
+
+    @Override
+    public Optional<ReturnState> returnOf(String jobId) {
+        return Optional.ofNullable(returns.get(jobId));
     }
 
     private Optional<Reason> orderBlocker(Job job, Optional<String> node) {

@@ -1,15 +1,27 @@
 package org.fulcrum.runtime.move.job;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.job.ScratchReturn;
 import org.fulcrum.runtime.linux.job.Stub;
 import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.platform.job.ReturnState;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,17 +29,20 @@ import org.slf4j.LoggerFactory;
 final class StubLink {
     private static final Logger LOG = LoggerFactory.getLogger(StubLink.class);
     private static final long RETRY_NANOS = 1_000_000_000;
-
-    /** Exit status 74, as for relayed output that cannot be written. */
-    private static final int FILES_NOT_COPIED = 74 << Byte.SIZE;
+    private static final int MAX_LATER_FAILURES = 3_600;
 
     private final JobContext context;
     private final MoveRecord departure;
     private final ShutdownSignals shutdown;
     private final String jobId;
+    private final MoveRecords records;
     private String home;
 
-    StubLink(JobContext context, MoveRecord departure, ShutdownSignals shutdown) {
+    /** The entries of the first return, if processes have outlived the first process. */
+    private Optional<List<ScratchEntry>> returned = Optional.empty();
+
+    StubLink(JobContext context, MoveRecords records, MoveRecord departure, ShutdownSignals shutdown) {
+        this.records = records;
         this.context = context;
         this.departure = departure;
         this.shutdown = shutdown;
@@ -115,14 +130,110 @@ final class StubLink {
         if (end.waitStatus() == StubRequests.LOST) {
             context.pumps().drop(pump -> pump.moveId().equals(departure.moveId()));
         }
-        try (UserAgent agent = context.agentOf(departure.user(), 0)) {
-            new ScratchReturn(link, agent, departure).copy(end, context.home().scratchDirectories());
-        } catch (RuntimeException | JobLink.PeerFailed e) {
-            LOG.warn(LogEvent.FILE_ERROR, "the scratch files of job {} stay on {}: {}", jobId, home, e.getMessage());
-            stub.end(end.waitStatus() == 0 ? FILES_NOT_COPIED : end.waitStatus());
-            return;
+        boolean isComplete = returnFiles(link, departure.copy().scratch(), end);
+        stub.end(!isComplete && end.waitStatus() == 0 ? ReturnState.FAILED_STATUS << Byte.SIZE : end.waitStatus());
+        if (isComplete) {
+            returned = Optional.of(end.scratch()).filter(_ -> end.hasSurvivors());
+            confirm(link);
         }
-        stub.end(end.waitStatus());
-        link.send(new JobMessage.Done());
+    }
+
+    private void confirm(JobLink link) {
+        try {
+            link.send(new JobMessage.Done());
+        } catch (IOException e) {
+            LOG.debug("{} keeps the scratch files of job {}: {}", home, jobId, e.getMessage());
+        }
+    }
+
+    /**
+     * Follows {@link #run}. Returns the files once more when the processes that have outlived the first one have ended.
+     */
+    void returnLaterChanges() {
+        for (int failures = 0; returned.isPresent() && failures < MAX_LATER_FAILURES; failures++) {
+            try (JobLink link = context.connect(home)) {
+                link.stream().socket().timeout(0);
+                link.stream().socket().peerTimeout(JobLink.STEP_TIMEOUT_MILLIS);
+                JobMessage.Ended end = link.ask(new JobMessage.AwaitSurvivors(jobId), JobMessage.Ended.class);
+                if (returnFiles(link, returned.get(), end)) {
+                    confirm(link);
+                }
+                return;
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("cannot wait for the last processes of job {} on {}: {}", jobId, home, e.getMessage());
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+        if (returned.isPresent()) {
+            report(
+                    ReturnState.FAILED,
+                    "later changes to its scratch files stay on " + home + ", which does not answer");
+        }
+    }
+
+    /** Returns whether all files have arrived. Throws if the connection fails, so that the caller tries again. */
+    private boolean returnFiles(JobLink link, List<ScratchEntry> before, JobMessage.Ended end) throws IOException {
+        ScratchReturn.Outcome outcome;
+        try (UserAgent agent = context.agentOf(departure.user(), 0)) {
+            List<String> roots = end.directories().stream()
+                    .filter(context.home().scratchDirectories()::contains)
+                    .toList();
+            outcome = end.failure().isEmpty()
+                    ? new ScratchReturn(agent, (path, fd) -> fetch(link, path, fd), jobId)
+                            .apply(before, end.scratch(), roots)
+                    : new ScratchReturn.Outcome(List.of(), List.of(end.failure()));
+        } catch (RuntimeException | JobLink.PeerFailed e) {
+            outcome = new ScratchReturn.Outcome(List.of(), List.of(Failures.describe(e)));
+        }
+        if (!outcome.failures().isEmpty()) {
+            report(
+                    ReturnState.FAILED,
+                    "its scratch files stay on " + home + ", because some could not return to " + context.self() + ": "
+                            + JobScratch.some(outcome.failures()));
+        } else if (!outcome.conflicts().isEmpty()) {
+            report(
+                    ReturnState.RENAMED,
+                    "files of the same names have changed on " + context.self()
+                            + " or have not moved with the job, so its versions are "
+                            + JobScratch.some(outcome.conflicts()));
+        }
+        return outcome.failures().isEmpty();
+    }
+
+    private static boolean fetch(JobLink link, String path, int fd) throws IOException {
+        link.send(new JobMessage.Fetch(path));
+        try {
+            return link.receiveFile(fd);
+        } catch (KernelException e) {
+            link.skipRestOfFile();
+            throw e;
+        }
+    }
+
+    /**
+     * Informs the job's owner through the list of jobs and the job's standard error, and the administrator through the
+     * log.
+     */
+    private void report(String state, String bytes) {
+        String text = PlainText.of(new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
+        LOG.warn(LogEvent.FILE_ERROR, "job {} has ended; {}", jobId, text);
+        try {
+            records.store(departure.with(
+                    departure.job(), departure.copy().with(new ReturnState(state, context.self(), text))));
+            if (!departure.copy().errorFile().isEmpty()) {
+                appendToErrorFile(
+                        ("fulcrum: job " + jobId + " has ended; " + text + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn(LogEvent.FILE_ERROR, "cannot report this to the owner of job {}: {}", jobId, e.getMessage());
+        }
+    }
+
+    private void appendToErrorFile(byte[] line) {
+        try (UserAgent agent = context.agentOf(departure.user(), 0)) {
+            long fd = agent.call(Nr.OPEN, departure.copy().errorFile(), O_WRONLY | O_APPEND | O_NONBLOCK | O_NOCTTY);
+            agent.call(Nr.WRITE, fd, line, line.length);
+            agent.call(Nr.CLOSE, fd);
+        }
     }
 }

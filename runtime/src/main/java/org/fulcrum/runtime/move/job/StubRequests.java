@@ -11,11 +11,15 @@ import java.util.function.Function;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileDigest;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.inventory.ScratchListing;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.platform.job.ScratchEntry;
 
 /** Answers the first home of a job that has moved to this node. Thread-safe. */
 record StubRequests(JobContext context, Handovers handovers, MoveRecords records) {
@@ -23,7 +27,10 @@ record StubRequests(JobContext context, Handovers handovers, MoveRecords records
     static final int LOST = 69 << Byte.SIZE;
 
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(20);
-    private static final int KEEPER_TIMEOUT_MILLIS = 1_000;
+
+    /** A child often ends just after the first process, as in {@code exec > >(gzip >out)}. The return waits for it. */
+    private static final int SURVIVORS_TIMEOUT_MILLIS = 2_000;
+
     private static final long STATUS_POLL_NANOS = 2_000_000;
 
     /** A signal to a frozen copy would be lost with that copy, so the signal waits for the end of a move. */
@@ -83,23 +90,68 @@ record StubRequests(JobContext context, Handovers handovers, MoveRecords records
         }
     }
 
+    /**
+     * Returns when the last process of an ended job has ended too, or when the first home has closed the connection.
+     */
+    void awaitSurvivors(JobLink link, String jobId) throws IOException {
+        MoveRecord arrival = records.lastOf(jobId)
+                .filter(record -> record.state().runs())
+                .orElseThrow(() -> new IOException("the job has not ended on " + context.self()));
+        int socket = link.stream().socket().fd();
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int keeper = pool.add(arrival.copy().keeper().open());
+            FileCalls.awaitEvents(socket, keeper, keeper < 0 ? 0 : -1);
+        }
+        if (FileCalls.events(socket) == 0) {
+            reportEnd(link, arrival);
+        }
+    }
+
+    /** Removes the files only when the first home has confirmed that it has their last state. */
     private void reportEnd(JobLink link, MoveRecord arrival) throws IOException {
+        boolean hasSurvivors = !arrival.copy().keeper().awaitEnd(SURVIVORS_TIMEOUT_MILLIS);
         Map<String, String> places = arrival.scratchPlaces(context.home().scratchDirectories());
+        // The first home may read large files between two messages.
+        link.stream().socket().timeout(0);
+        link.stream().socket().peerTimeout(JobLink.STEP_TIMEOUT_MILLIS);
         try (UserAgent agent = context.agentOf(arrival.user(), 0)) {
-            ScratchListing listing = new ScratchListing(agent, List.of(), 0);
-            places.forEach(listing::add);
-            link.send(new JobMessage.Ended(
-                    records.waitStatus(arrival).orElse(LOST), List.copyOf(places.keySet()), listing.entries()));
+            JobMessage.Ended end = describeEnd(records.waitStatus(arrival).orElse(LOST), agent, places, hasSurvivors);
+            link.send(end);
+            if (!end.failure().isEmpty()) {
+                return;
+            }
             while (link.receive(JobMessage.class) instanceof JobMessage.Fetch fetch) {
-                String directory = places.keySet().stream()
-                        .filter(scratch -> FileCalls.isIn(fetch.path(), scratch))
-                        .findFirst()
-                        .orElseThrow();
-                link.sendFile(agent, places.get(directory) + fetch.path().substring(directory.length()));
+                Optional<String> unusedDigest = link.sendFile(agent, placeOf(fetch.path(), places));
             }
         }
-        if (arrival.copy().keeper().awaitEnd(KEEPER_TIMEOUT_MILLIS)) {
+        if (!hasSurvivors) {
             MoveOutcome.removeScratch(context, arrival);
         }
+    }
+
+    private static JobMessage.Ended describeEnd(
+            int status, UserAgent agent, Map<String, String> places, boolean hasSurvivors) {
+        try {
+            ScratchListing listing = new ScratchListing(agent);
+            places.forEach(listing::add);
+            if (!listing.unreadable().isEmpty()) {
+                throw new IllegalStateException(
+                        "the job's user may not search " + listing.unreadable().getFirst());
+            }
+            FileDigest.Reader digests = new FileDigest.Reader();
+            List<ScratchEntry> entries =
+                    ScratchEntry.withDigests(listing.entries(), path -> digests.of(agent, placeOf(path, places)));
+            return new JobMessage.Ended(status, List.copyOf(places.keySet()), entries, hasSurvivors, "");
+        } catch (IllegalStateException | KernelException e) {
+            return new JobMessage.Ended(status, List.of(), List.of(), false, Failures.describe(e));
+        }
+    }
+
+    private static String placeOf(String path, Map<String, String> places) {
+        String directory = places.keySet().stream()
+                .filter(scratch -> FileCalls.isIn(path, scratch))
+                .findFirst()
+                .orElseThrow();
+        return places.get(directory) + path.substring(directory.length());
     }
 }

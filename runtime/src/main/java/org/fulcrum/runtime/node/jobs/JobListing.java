@@ -18,6 +18,7 @@ import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.slurm.AwayUsage;
+import org.fulcrum.runtime.platform.job.ReturnState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,7 +95,8 @@ record JobListing(
                 null,
                 doubt.orElse(""),
                 scratch(job),
-                slurm(job));
+                slurm(job),
+                scratchReturn(job, view));
     }
 
     private JobRow closed(JobEntry entry, Visibility view) {
@@ -117,7 +119,8 @@ record JobListing(
                     null,
                     "its home " + entry.successor() + " does not answer",
                     List.of(),
-                    slurm(job));
+                    slurm(job),
+                    scratchReturn(job, view));
         }
         Integer raw = entry.waitStatus();
         String detail = switch (entry.stage()) {
@@ -141,7 +144,8 @@ record JobListing(
                 raw == null ? null : shellStatus(raw),
                 detail,
                 scratch(job),
-                slurm(job));
+                slurm(job),
+                scratchReturn(job, view));
     }
 
     /** A name can reveal as much as an argument. */
@@ -151,6 +155,15 @@ record JobListing(
 
     private JobRow.@Nullable Slurm slurm(Job job) {
         return job.isOfSlurm() ? new JobRow.Slurm(job.slurmId(), usageAway.apply(job.slurmId())) : null;
+    }
+
+    /** The names of files can reveal as much as an argument. */
+    private @Nullable ReturnState scratchReturn(Job job, Visibility view) {
+        return moves.returnOf(job.id())
+                .map(report -> view.reader().seesArgumentsOf(job.uid())
+                        ? report
+                        : new ReturnState(report.state(), report.node(), ""))
+                .orElse(null);
     }
 
     private List<String> scratch(Job job) {

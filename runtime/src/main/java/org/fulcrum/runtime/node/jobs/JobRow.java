@@ -1,8 +1,10 @@
 package org.fulcrum.runtime.node.jobs;
 
 import java.util.List;
+import java.util.Objects;
 import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.node.slurm.AwayUsage;
+import org.fulcrum.runtime.platform.job.ReturnState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param status exit status as a shell reports it, if the job has ended and its status is known
  * @param detail explains the state; may be empty
  * @param slurm null if the job has not started in a job of Slurm
+ * @param scratchReturn the report of the first home; null if the job has no stub, or its files have returned
  */
 public record JobRow(
         String id,
@@ -31,7 +34,8 @@ public record JobRow(
         @Nullable Integer status,
         String detail,
         List<String> scratchDirectories,
-        @Nullable Slurm slurm) {
+        @Nullable Slurm slurm,
+        @Nullable ReturnState scratchReturn) {
     public static final String RUNNING = "running";
     public static final String MOVING = "moving";
     public static final String IN_DOUBT = "in-doubt";
@@ -53,5 +57,35 @@ public record JobRow(
     /** Returns the name for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */
     public String title() {
         return slurm == null ? name : (Job.SLURM_PREFIX + slurm.id + " " + name).strip();
+    }
+
+    /**
+     * Returns this row with the report of the job's first home. For its caller, a job has ended only when its files
+     * have returned.
+     */
+    JobRow with(ReturnState report) {
+        boolean isOver = ended != null;
+        boolean isPending = isOver && report.state().equals(ReturnState.PENDING);
+        boolean hasFailed = report.state().equals(ReturnState.FAILED) && Objects.equals(status, 0);
+        Integer finalStatus = hasFailed ? Integer.valueOf(ReturnState.FAILED_STATUS) : status;
+        String finalDetail = isOver && detail.isEmpty() ? report.detail() : detail;
+        return new JobRow(
+                id,
+                name,
+                isPending ? RUNNING : state,
+                home,
+                user,
+                uid,
+                command,
+                epoch,
+                pid,
+                processes,
+                started,
+                isPending ? null : ended,
+                isPending ? null : finalStatus,
+                isPending ? "its output and its scratch files return to " + report.node() : finalDetail,
+                scratchDirectories,
+                slurm,
+                report);
     }
 }

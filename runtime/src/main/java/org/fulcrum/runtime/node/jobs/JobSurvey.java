@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.fulcrum.runtime.platform.job.ReturnState;
 
 /**
  * The answers of the nodes of a site about jobs.
@@ -26,6 +27,12 @@ public record JobSurvey(List<JobRow> rows, Set<String> answered, List<String> si
     List<JobRow> latest() {
         Map<String, JobRow> byId = new HashMap<>();
         rows.forEach(row -> byId.merge(row.id(), row, (a, b) -> PRECEDENCE.compare(a, b) >= 0 ? a : b));
+        for (JobRow row : rows) {
+            ReturnState report = row.scratchReturn();
+            if (report != null) {
+                byId.computeIfPresent(row.id(), (_, latest) -> latest.with(report));
+            }
+        }
         return byId.values().stream()
                 .sorted(Comparator.comparing((JobRow row) -> Instant.parse(row.started()))
                         .thenComparing(JobRow::id))

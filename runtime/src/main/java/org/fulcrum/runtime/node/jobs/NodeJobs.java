@@ -216,6 +216,11 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     }
 
     @Override
+    public List<Job> runningJobs() {
+        return registry.running();
+    }
+
+    @Override
     public Optional<InetSocketAddress> streamPort(String node) {
         if (node.equals(self)) {
             return Optional.of(parts.streamPort);

@@ -16,6 +16,9 @@ public sealed interface JobFile {
     /** A deleted file, or a file that the new home lacks. The copy gets no name. */
     record Copy(String path) implements JobFile {}
 
+    /** A file from O_TMPFILE. The job may still give it a name, which is possible only in the same file system. */
+    record Unnamed(String directory, int mode) implements JobFile {}
+
     /** A copy in memory, with the seals of memfd_create(2). */
     record Memory(String name, int seals) implements JobFile {}
 
@@ -24,6 +27,6 @@ public sealed interface JobFile {
 
     /** Returns whether the content of the file follows the image. */
     default boolean isCopied() {
-        return this instanceof Copy || this instanceof Memory;
+        return this instanceof Copy || this instanceof Unnamed || this instanceof Memory;
     }
 }

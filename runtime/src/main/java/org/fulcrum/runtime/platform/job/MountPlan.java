@@ -100,6 +100,9 @@ public final class MountPlan {
     }
 
     private void add(Line line) {
+        if (line.root().endsWith("//deleted")) {
+            throw unsupported(line);
+        }
         Optional<Container.Mount> includer = mounts.reversed().stream()
                 .filter(mount -> isIn(line.point(), mount.point()))
                 .findFirst()
@@ -151,8 +154,7 @@ public final class MountPlan {
         }
         if (kind == null
                 || first != null
-                || kind != Container.Kind.TMPFS && !line.root().isEmpty()
-                || line.root().endsWith("//deleted")) {
+                || kind != Container.Kind.TMPFS && !line.root().isEmpty()) {
             throw unsupported(line);
         }
         String options = Stream.of(line.options().split(","))

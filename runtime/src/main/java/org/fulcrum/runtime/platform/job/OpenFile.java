@@ -23,6 +23,9 @@ public record OpenFile(int flags, Content content) {
     /** A file with an index in {@link JobImage#files}. */
     public record Regular(int file, long offset) implements Content {}
 
+    /** A directory that the job has begun to read. Its offset has no meaning in a copy of the directory. */
+    public record Listing(int file, long offset) implements Content {}
+
     /** A file in /proc/PID. Each of its holders opens the file again, because other processes may lack the rights. */
     public record ProcessFile(String path, long offset) implements Content {}
 
@@ -37,23 +40,33 @@ public record OpenFile(int flags, Content content) {
     public record PipeEnd(String key, String path, int capacity, byte[] queued, boolean awaitsWriter)
             implements Content {}
 
-    /** An end of a pseudoterminal, with its struct termios and struct winsize. */
-    public record TerminalEnd(int number, boolean isMaster, byte[] modes, byte[] size) implements Content {}
+    /**
+     * An end of a pseudoterminal, with its struct termios and struct winsize.
+     *
+     * @param openLine input that the slave cannot read yet, because the line has no end; only one end has it
+     */
+    public record TerminalEnd(int number, boolean isMaster, byte[] modes, byte[] size, byte[] openLine)
+            implements Content {}
 
     /**
      * An end of a connection. If no end has the key {@code peer}, the other end is closed.
      *
      * @param shutdown 1 if reading is shut down, plus 2 if writing is
+     * @param address the struct sockaddr of getsockname(2), or empty
+     * @param peerAddress that of getpeername(2), or empty
      */
-    public record SocketEnd(SocketKind kind, String key, String peer, byte[] queued, int shutdown) implements Content {}
+    public record SocketEnd(
+            SocketKind kind, String key, String peer, byte[] queued, int shutdown, byte[] address, byte[] peerAddress)
+            implements Content {}
 
     /**
      * A socket without a connection.
      *
      * @param address its struct sockaddr; empty if the socket is not bound
      * @param backlog the argument of listen(2); negative if the socket does not listen
+     * @param file for a Unix socket with a path, the digest of its {@link ScratchEntry}s; else empty
      */
-    public record Unconnected(SocketKind kind, byte[] address, int backlog) implements Content {}
+    public record Unconnected(SocketKind kind, byte[] address, int backlog, String file) implements Content {}
 
     /** The arguments of socket(2), and the options. */
     public record SocketKind(int domain, int type, List<SocketOption> options) {}

@@ -1,15 +1,40 @@
 package org.fulcrum.runtime.platform.job;
 
+import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
 /**
- * An entry of a scratch directory, such as /tmp.
+ * An entry of a scratch directory, such as /tmp. Records of moves store these fields in this order. Entries of release
+ * 0.2 end with {@code target}.
  *
  * @param mode type and permissions, as in stat(2)
  * @param target content of a symbolic link; for a further hard link, the path of the first; else empty
+ * @param digest stands for the bytes of a regular file, or for the inode of a socket; empty if unknown
+ * @param usedBytes the room that a copy needs, which is less than the size if the file has holes
+ * @param attributes the extended attributes of the user, and the ACLs
  */
-public record ScratchEntry(String path, int mode, long size, long modifiedNanos, String target) {
+public record ScratchEntry(
+        String path,
+        int mode,
+        long size,
+        long modifiedNanos,
+        String target,
+        String digest,
+        long usedBytes,
+        int group,
+        List<Attribute> attributes) {
+    /** An extended attribute. Both texts have one character per byte. */
+    public record Attribute(String name, String value) {}
+
     /** Returns the type bits of the mode. */
     public int type() {
         return mode & S_IFMT;
@@ -18,5 +43,62 @@ public record ScratchEntry(String path, int mode, long size, long modifiedNanos,
     /** Returns whether a copy of this entry needs the bytes of a file. */
     public boolean hasContent() {
         return type() == S_IFREG && target.isEmpty();
+    }
+
+    /** Returns whether this entry is a further name of a file that is listed earlier. */
+    public boolean isHardLink() {
+        return type() != S_IFLNK && !target.isEmpty();
+    }
+
+    /** Returns this entry as a further name of another path. With an empty path, the result is a file of its own. */
+    public ScratchEntry withTarget(String first) {
+        return new ScratchEntry(path, mode, size, modifiedNanos, first, digest, usedBytes, group, attributes);
+    }
+
+    /** Returns whether two entries have the same type and bytes. If a digest is unknown, the times decide. */
+    public boolean hasSameContent(ScratchEntry other) {
+        return type() == other.type()
+                && switch (type()) {
+                    case S_IFREG ->
+                        size == other.size
+                                && (digest.isEmpty() || other.digest.isEmpty()
+                                        ? modifiedNanos == other.modifiedNanos
+                                        : digest.equals(other.digest));
+                    case S_IFLNK -> target.equals(other.target);
+                    default -> true;
+                };
+    }
+
+    /** Returns whether nobody has written or replaced an entry between two listings. */
+    public boolean isSameVersion(ScratchEntry other) {
+        return hasSameContent(other) && (modifiedNanos == other.modifiedNanos || type() == S_IFIFO);
+    }
+
+    /** Returns whether two entries have the same permissions, group and attributes. The group 0 may mean unknown. */
+    public boolean hasSameRights(ScratchEntry other) {
+        return mode == other.mode
+                && (group == other.group || group == 0 || other.group == 0)
+                && attributes.equals(other.attributes);
+    }
+
+    /**
+     * Gives the regular files of a listing their digests. A file without a digest no longer exists, and is left out.
+     */
+    public static List<ScratchEntry> withDigests(
+            List<ScratchEntry> entries, Function<String, Optional<String>> digestOf) {
+        Map<String, Optional<String>> digests = new HashMap<>();
+        return entries.stream()
+                .flatMap(entry -> entry.type() == S_IFREG
+                        ? digests
+                                .computeIfAbsent(entry.isHardLink() ? entry.target : entry.path, digestOf)
+                                .map(entry::withDigest)
+                                .stream()
+                        : Stream.of(entry))
+                .toList();
+    }
+
+    /** Returns this entry with a digest. */
+    public ScratchEntry withDigest(String value) {
+        return new ScratchEntry(path, mode, size, modifiedNanos, target, value, usedBytes, group, attributes);
     }
 }

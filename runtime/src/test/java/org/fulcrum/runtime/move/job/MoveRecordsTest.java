@@ -48,7 +48,10 @@ class MoveRecordsTest {
                         List.of(new FrozenCopy.Locks(
                                 process, List.of(new FileLock(FileLock.Kind.POSIX, 3, true, 10, 5)))),
                         2,
-                        List.of(new ScratchEntry("/tmp/a", S_IFREG, 1, 2, ""))));
+                        List.of(new ScratchEntry("/tmp/a", S_IFREG, 1, 2, "", "", 0, 0, List.of())),
+                        List.of(),
+                        "",
+                        List.of()));
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.job.JobHome;
 import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.platform.job.ReturnState;
 
 /** Moves no process, but reports departures to its home. */
 public final class ScriptedJobMoves implements JobMoves {
@@ -89,6 +90,11 @@ public final class ScriptedJobMoves implements JobMoves {
     @Override
     public Optional<String> jobOfStub(int pid) {
         return Optional.ofNullable(stubs.get(pid));
+    }
+
+    @Override
+    public Optional<ReturnState> returnOf(String jobId) {
+        return Optional.empty();
     }
 
     @Override

@@ -46,6 +46,7 @@ class MountPlanTest {
             strings = {
                 "0:9 / /mnt ro - fuse.squashfuse image ro",
                 "0:5 /other /mnt rw - nfs4 server:/other rw",
+                "8:1 /tmp/passwd//deleted /mnt rw - ext4 /dev/a rw",
                 "8:1 /home/covered /mnt rw - ext4 /dev/a rw"
             })
     void mountThatTheJobCannotReachIsRefused(String line) {

@@ -146,6 +146,10 @@ public final class WaitVerb extends Verb {
         if (json()) {
             print(row);
         }
+        if (!row.get("status").isJsonNull() && !Tables.text(row, "detail").isEmpty()) {
+            err().println("job " + Tables.text(row, "id") + " has ended; " + Tables.text(row, "detail"));
+            err().flush();
+        }
         return row.get("status").isJsonNull()
                 ? fail(
                         ExitStatus.NO_NODE,

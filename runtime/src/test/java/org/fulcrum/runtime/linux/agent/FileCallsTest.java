@@ -1,0 +1,29 @@
+package org.fulcrum.runtime.linux.agent;
+
+import static org.fulcrum.runtime.abi.OpenFlags.EFD_NONBLOCK;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.ByteBuffer;
+import org.fulcrum.runtime.abi.Nr;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FileCallsTest {
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, false", "7, false", "0, true", "1, true", "7, true"})
+    void kindOfAnEventfdIsFoundAndItsCountStays(int count, boolean isSemaphore) {
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int fd = pool.add(RUNTIME.require("eventfd", Nr.EVENTFD2, count, EFD_NONBLOCK | (isSemaphore ? 1 : 0)));
+
+            assertEquals(isSemaphore, FileCalls.isSemaphore(fd, count));
+
+            long sum = 0;
+            for (ByteBuffer taken = longs(0); RUNTIME.call(Nr.READ, fd, taken, Long.BYTES) > 0; ) {
+                sum += taken.getLong(0);
+            }
+            assertEquals(count, sum);
+        }
+    }
+}
