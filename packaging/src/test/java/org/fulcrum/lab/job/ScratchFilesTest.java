@@ -67,13 +67,13 @@ class ScratchFilesTest {
     void olderFileThatStaysBehindIsNeverReplaced() throws IOException {
         try (ScriptJob job = new ScriptJob(
                 lab,
-                "seq 3 >/tmp/unnamed; sleep 2.5; $JOB >out 2>&1; cat /tmp/unnamed*; rm /tmp/unnamed*",
-                PAUSE + "cd /tmp; echo 4 >>unnamed")) {
-            assertTrue(job.explain("n2").text().contains("/tmp/unnamed"));
+                "seq 3 >/tmp/0-unnamed; sleep 2.5; $JOB >out 2>&1; cat /tmp/0-unnamed*; rm /tmp/0-unnamed*",
+                PAUSE + "cd /tmp; echo 4 >>0-unnamed")) {
+            assertTrue(job.explain("n2").text().contains("/tmp/0-unnamed"));
             job.moveTo("n2");
 
             assertEquals("1\n2\n3\n4\n", job.finish().text());
-            assertTrue(job.text("out").contains("/tmp/unnamed." + job.id()), job.text("out"));
+            assertTrue(job.text("out").contains("/tmp/0-unnamed." + job.id()), job.text("out"));
         }
     }
 

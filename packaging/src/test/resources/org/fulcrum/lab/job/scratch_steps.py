@@ -30,6 +30,10 @@ def replace(path, token, _):
 
 def change_silently(path, token, _):
     """Keeps the size and the time, as a write through a mapping may do."""
+    if contested:  # the second job's lines would change which bytes this step replaces
+        path = path.split('/')[0] + '/mapped'
+        if not os.path.exists(path):
+            overwrite(path, token, _)
     append(path, b'', _)
     before = os.stat(path)
     if before.st_size >= len(token):

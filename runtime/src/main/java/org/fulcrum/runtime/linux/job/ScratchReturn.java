@@ -55,6 +55,7 @@ public final class ScratchReturn {
     private final SequencedMap<String, ScratchEntry> sent = new LinkedHashMap<>();
     private final SequencedMap<String, ScratchEntry> last = new LinkedHashMap<>();
     private final NavigableMap<String, ScratchEntry> deleted = new TreeMap<>();
+    private final Set<String> keptFiles = new HashSet<>();
     private final Set<String> untouchedDirectories = new HashSet<>();
 
     /** The local paths of the job's directories that are ready for changes. */
@@ -154,7 +155,7 @@ public final class ScratchReturn {
                 attempt(() -> directory(entry.path()));
             } else if (entry.type() != S_IFDIR && entry.type() != S_IFSOCK) { // a socket ends with its job
                 namesByFile
-                        .computeIfAbsent(entry.isHardLink() ? entry.target() : entry.path(), _ -> new ArrayList<>())
+                        .computeIfAbsent(entry.firstPath(), _ -> new ArrayList<>())
                         .add(entry);
             }
         }
@@ -163,25 +164,45 @@ public final class ScratchReturn {
         }
     }
 
-    private boolean isUnchangedByJob(ScratchEntry entry) {
-        ScratchEntry old = sent.get(entry.path());
-        return old != null && old.isSameVersion(entry);
+    /**
+     * Returns the names of a file that the job has neither written nor linked again. They had one inode at the move,
+     * and no other file has got that inode since. Two files can have the same bytes and times, so versions do not show
+     * this.
+     */
+    private List<ScratchEntry> keptNames(List<ScratchEntry> names) {
+        Map<String, List<ScratchEntry>> namesByOldFile = new LinkedHashMap<>();
+        for (ScratchEntry entry : names) {
+            ScratchEntry old = sent.get(entry.path());
+            if (old != null && old.isSameVersion(entry)) {
+                namesByOldFile
+                        .computeIfAbsent(old.firstPath(), _ -> new ArrayList<>())
+                        .add(entry);
+            }
+        }
+        for (Map.Entry<String, List<ScratchEntry>> file : namesByOldFile.entrySet()) {
+            if (keptFiles.add(file.getKey())) {
+                return file.getValue();
+            }
+        }
+        return List.of();
     }
 
     /** Creates the changed names of one file. They become links to a local file that has the job's version. */
     private void createFile(List<ScratchEntry> names) throws IOException {
-        List<ScratchEntry> changed =
-                names.stream().filter(entry -> !isUnchangedByJob(entry)).toList();
-        String original = names.stream()
-                .filter(entry -> !changed.isEmpty()
-                        && isUnchangedByJob(entry)
-                        && isAt(entry, entry.path())
-                        && isOwn(entry.path()))
+        List<ScratchEntry> kept = keptNames(names);
+        if (kept.size() == names.size()) {
+            return;
+        }
+        String original = kept.stream()
+                .filter(entry -> isAt(entry, entry.path()) && isOwn(entry.path()))
                 .map(ScratchEntry::path)
                 .findFirst()
                 .orElse("");
-        for (ScratchEntry entry : changed) {
-            original = create(entry.type() == S_IFLNK ? entry : entry.withTarget(original));
+        Set<ScratchEntry> skipped = Set.copyOf(kept);
+        for (ScratchEntry entry : names) {
+            if (!skipped.contains(entry)) {
+                original = create(entry.type() == S_IFLNK ? entry : entry.withTarget(original));
+            }
         }
     }
 
@@ -207,8 +228,10 @@ public final class ScratchReturn {
     private String create(ScratchEntry entry) throws IOException {
         String directory = directory(FileCalls.parent(entry.path()));
         String path = directory + "/" + FileCalls.name(entry.path());
-        if (isAt(entry, path)) {
-            return path;
+        ScratchEntry old = sent.get(entry.path());
+        boolean isOnlyLinkedAgain = old != null && old.isSameVersion(entry);
+        if (!isOnlyLinkedAgain && !entry.isHardLink() && isAt(entry, path)) {
+            return path; // an earlier attempt has created it
         }
         String draft = directory + "/.fulcrum-" + jobId;
         agent.call(Nr.UNLINK, draft);
@@ -244,19 +267,16 @@ public final class ScratchReturn {
             long result = agent.call(Nr.RENAMEAT2, AT_FDCWD, draft, AT_FDCWD, path, RENAME_NOREPLACE);
             return (result == -Errno.EINVAL ? agent.call(Nr.LINK, draft, path) : result) == 0;
         }
-        if (entry.type() == S_IFREG
-                && entry.size() == 0
-                && present.get().type() == S_IFREG
-                && present.get().size() == 0) {
-            return true; // both nodes have the same flag
-        }
-        return old != null
-                && isAt(old, path)
-                && !(old.type() == S_IFREG && hasWriter(path))
+        boolean isReplaceable = (old != null && isAt(old, path) || isAt(entry, path))
+                && !(present.get().type() == S_IFREG && hasWriter(path))
                 && FileStatus.of(agent, path)
                         .map(FileStatus::changedNanos)
-                        .equals(present.map(FileStatus::changedNanos))
-                && agent.call(Nr.RENAME, draft, path) == 0;
+                        .equals(present.map(FileStatus::changedNanos));
+        boolean areEqualFlags = entry.type() == S_IFREG
+                && entry.size() == 0
+                && present.get().type() == S_IFREG
+                && present.get().size() == 0;
+        return isReplaceable && agent.call(Nr.RENAME, draft, path) == 0 || areEqualFlags;
     }
 
     /** A process that has the file open would continue to write into the replaced one. A lease finds such a process. */

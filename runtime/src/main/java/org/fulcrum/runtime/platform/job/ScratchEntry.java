@@ -50,6 +50,11 @@ public record ScratchEntry(
         return type() != S_IFLNK && !target.isEmpty();
     }
 
+    /** Returns the path under which the listing has this file first. */
+    public String firstPath() {
+        return isHardLink() ? target : path;
+    }
+
     /** Returns this entry as a further name of another path. With an empty path, the result is a file of its own. */
     public ScratchEntry withTarget(String first) {
         return new ScratchEntry(path, mode, size, modifiedNanos, first, digest, usedBytes, group, attributes);
@@ -89,10 +94,7 @@ public record ScratchEntry(
         Map<String, Optional<String>> digests = new HashMap<>();
         return entries.stream()
                 .flatMap(entry -> entry.type() == S_IFREG
-                        ? digests
-                                .computeIfAbsent(entry.isHardLink() ? entry.target : entry.path, digestOf)
-                                .map(entry::withDigest)
-                                .stream()
+                        ? digests.computeIfAbsent(entry.firstPath(), digestOf).map(entry::withDigest).stream()
                         : Stream.of(entry))
                 .toList();
     }
