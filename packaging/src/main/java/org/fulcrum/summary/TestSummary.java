@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /** Describes a test run: the time per module, the slowest classes, an exceeded time limit, and the failures. */
 public final class TestSummary {
     private static final Duration FIRST_TIER_LIMIT = Duration.ofMinutes(15);
-    private static final Duration ALL_LIMIT = Duration.ofMinutes(120);
+    private static final Duration ALL_LIMIT = Duration.ofHours(2);
     private static final int SLOWEST_CLASSES = 20;
     private static final String TIMES = "target/class-times.txt";
     private static final String REFERENCE_TIMES = "packaging/test/class-times.txt";
