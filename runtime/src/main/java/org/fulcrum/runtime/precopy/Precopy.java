@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.core.precopy.RoundPlanner;
@@ -36,7 +36,7 @@ public final class Precopy implements AutoCloseable {
     private static final long SHARED_REPORT_BYTES = 1 << 20;
 
     private final List<TrackedMemory> tracked = new ArrayList<>();
-    private final IntSupplier idleProcessors;
+    private final Supplier<Set<Integer>> members;
     private PrecopyStatus status = PrecopyStatus.NONE;
 
     /** Opens connections to the target's {@link PrecopyReceiver}. */
@@ -57,11 +57,12 @@ public final class Precopy implements AutoCloseable {
 
     /** Creates a copy without rounds. */
     public Precopy() {
-        this(IdleProcessors::now);
+        this(Set::of);
     }
 
-    Precopy(IntSupplier idleProcessors) {
-        this.idleProcessors = idleProcessors;
+    /** Creates the copy of a job. {@code members} returns all its processes, including those that are not copied. */
+    public Precopy(Supplier<Set<Integer>> members) {
+        this.members = members;
     }
 
     /** Returns those processes whose memory is worth rounds; none if all of them fit into the pause. */
@@ -97,7 +98,7 @@ public final class Precopy implements AutoCloseable {
         long startNanos = System.nanoTime();
         DoubleSupplier secondsLeft = () -> timing.withinMillis() / 1e3 - (System.nanoTime() - startNanos) / 1e9;
         Throttle throttle = new Throttle(timing.pauseMillis());
-        try (PrecopySender sender = new PrecopySender(connector, idleProcessors)) {
+        try (PrecopySender sender = new PrecopySender(connector, IdleProcessors::now)) {
             for (Map.Entry<Integer, RunningProcess> process : processes.entrySet()) {
                 TrackedMemory.start(process.getKey(), process.getValue()).ifPresent(tracked::add);
             }
@@ -156,10 +157,11 @@ public final class Precopy implements AutoCloseable {
             if (!sender.announce(memory)) {
                 memory.giveUp();
             }
+            memory.awaitDirectReads();
         }
         List<Integer> pids =
                 tracked.stream().map(memory -> memory.process().localPid()).toList();
-        boolean isReliable = pids.size() == 1 || PinnedPages.awaitWriters(pids);
+        boolean isReliable = PinnedPages.awaitWriters(possibleWriters(pids));
         RoundPages pages = new RoundPages(tracked);
         PrecopyStatus before = status;
         long startNanos = System.nanoTime();
@@ -185,6 +187,13 @@ public final class Precopy implements AutoCloseable {
         }
         status = now.get();
         LOG.debug("round of {}: {}", pids, status);
+    }
+
+    /** Returns the processes that may write into another process whose memory is tracked. */
+    private List<Integer> possibleWriters(List<Integer> trackedPids) {
+        return members.get().stream()
+                .filter(pid -> !trackedPids.equals(List.of(pid)))
+                .toList();
     }
 
     private static long millisSince(long nanos) {

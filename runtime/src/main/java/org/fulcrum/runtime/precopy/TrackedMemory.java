@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
+import org.fulcrum.runtime.linux.pages.DirectReads;
 import org.fulcrum.runtime.linux.pages.PageScan;
 import org.fulcrum.runtime.linux.pages.PageSelection;
 import org.fulcrum.runtime.linux.pages.ProtectionTracker;
@@ -48,6 +49,7 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
     private AreaPages existing = AreaPages.NONE;
     private PageRuns current = PageRuns.NONE;
     private boolean isGivenUp;
+    private boolean hasOlderReads;
 
     private TrackedMemory(int id, RunningProcess process, WriteTracker tracker, ProcessMemoryFile memory) {
         this.id = id;
@@ -146,6 +148,17 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
         return auxiliaryVector.equals(ProcFs.text(process.localPid(), "auxv"));
     }
 
+    /**
+     * Waits for the calls that may still fill pages which they have pinned before the last scan. No later scan would
+     * find these writes. A thread stops only when its call has ended or was interrupted.
+     */
+    void awaitDirectReads() throws IOException {
+        hasOlderReads = unsent().count() > 0
+                && !tracker.beganInStop()
+                && DirectReads.arePossible(process.localPid())
+                && !process.whileStopped(_ -> {});
+    }
+
     /** Makes all pages of the process travel in the pause. */
     void giveUp() {
         isGivenUp = true;
@@ -164,9 +177,9 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
         return existing.pages().minus(current);
     }
 
-    /** Notes pages that were read after the last scan, and have arrived. */
+    /** Notes pages that were read after the last scan, and have arrived. They do not count if a read may fill them. */
     void markSent(PageRuns pages) {
-        current = current.plus(pages);
+        current = hasOlderReads ? current : current.plus(pages);
     }
 
     @Override

@@ -65,6 +65,18 @@ class SharedMemoryTest {
         }
     }
 
+    @Test
+    void copyIsCompleteWithoutAnyRound(@TempDir Path directory) throws IOException {
+        byte[] content = new byte[MAX_BYTES - 5];
+        new SplittableRandom(1).nextBytes(content);
+        Path path = Files.write(directory.resolve("memory"), content);
+        try (SharedMemory memory = new SharedMemory(Descriptors.openForReading(path.toString()), target)) {
+            memory.complete();
+        }
+
+        assertArrayEquals(content, copy);
+    }
+
     private static void change(RandomAccessFile file, SplittableRandom random) throws IOException {
         if (random.nextInt(3) == 0) {
             file.setLength(random.nextInt(MAX_BYTES));

@@ -112,6 +112,11 @@ public final class ProtectionTracker implements WriteTracker {
     }
 
     @Override
+    public boolean beganInStop() {
+        return false;
+    }
+
+    @Override
     public Scan read(List<Vma> mappings) {
         return scan(mappings, false, new ArrayList<>());
     }

@@ -22,6 +22,7 @@ public final class SoftDirtyTracker implements WriteTracker {
 
     private final int pid;
     private boolean hasStarted;
+    private boolean beganInStop;
 
     public SoftDirtyTracker(int pid) {
         this.pid = pid;
@@ -40,12 +41,18 @@ public final class SoftDirtyTracker implements WriteTracker {
             }));
         }
         Scan scan = stopped.get();
+        beganInStop = scan != null;
         if (scan != null) {
             return scan;
         }
         hasStarted = clear();
         RuntimeWrites.exclude(pid, () -> {});
         return new Scan(hasStarted ? read(used).existing() : PageRuns.NONE, PageRuns.NONE);
+    }
+
+    @Override
+    public boolean beganInStop() {
+        return beganInStop;
     }
 
     private boolean clear() {

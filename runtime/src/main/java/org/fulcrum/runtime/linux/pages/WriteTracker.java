@@ -24,6 +24,11 @@ public interface WriteTracker extends AutoCloseable {
     /** Scans mappings of the running process, and begins a new period. May leave out mappings that it cannot track. */
     Scan restart(List<Vma> mappings, Stop stop) throws IOException;
 
+    /**
+     * Returns whether the process was stopped while the current period began. Then no call is older than the period.
+     */
+    boolean beganInStop();
+
     /** Scans mappings of the frozen process. */
     Scan read(List<Vma> mappings);
 

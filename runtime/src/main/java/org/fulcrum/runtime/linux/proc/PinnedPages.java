@@ -28,6 +28,10 @@ public final class PinnedPages {
         if (!ProcFs.status(pid, "VmPin").orElse("0 ").startsWith("0 ")) {
             return Optional.of("it has pinned memory for a device");
         }
+        String mappings = ProcFs.text(pid, "maps").orElse("");
+        if (mappings.contains("/[aio]") || mappings.contains("[io_uring]")) {
+            return Optional.of("it uses asynchronous I/O");
+        }
         try {
             boolean isDirect = ProcFs.numbersIn(ProcFs.path(pid, "fdinfo")).stream()
                     .flatMap(fd ->
