@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.node.jobs;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,8 +12,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.job.Job;
@@ -25,7 +24,7 @@ import org.fulcrum.runtime.move.job.Job;
  * Finds the processes of jobs in /proc. Thread-safe.
  *
  * <p>The kernel gives an orphan to pid 1 or to another ancestor of the job. So only the children of these processes can
- * be orphans of a job.
+ * be orphans of a job. An orphan belongs to a job if it has the job's variable or {@link JobMark}, or was seen before.
  */
 final class JobMembers {
     /** Environment variable with the id of the job. */
@@ -42,6 +41,14 @@ final class JobMembers {
     /** Stops to store the members of a job, and returns their start times. */
     Map<Integer, Long> forget(String id) {
         return Objects.requireNonNullElse(known.remove(id), Map.of());
+    }
+
+    /** Returns the stored members of a job that still run, without a search. */
+    List<Integer> known(Job job) {
+        return known.getOrDefault(job.id(), Map.of()).entrySet().stream()
+                .filter(member -> ExitWatch.runs(member.getKey(), member.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     Set<Integer> of(Job job) {
@@ -84,12 +91,11 @@ final class JobMembers {
         return members;
     }
 
+    /** Uses cached attributes, because the file server of a program may not answer. */
     private static boolean haveSameProgram(int pid, int other) {
-        try {
-            return Files.isSameFile(Path.of("/proc/" + pid + "/exe"), Path.of("/proc/" + other + "/exe"));
-        } catch (IOException zombie) {
-            return false;
-        }
+        Optional<String> program = FileStatus.ofTarget("/proc/" + pid + "/exe").map(FileStatus::key);
+        return program.isPresent()
+                && program.equals(FileStatus.ofTarget("/proc/" + other + "/exe").map(FileStatus::key));
     }
 
     private static Map<String, List<Integer>> markedOrphans(List<Job> jobs) {
@@ -100,16 +106,25 @@ final class JobMembers {
                 .distinct()
                 .forEach(parent -> reapers.addAll(ProcFs.withAncestors(parent)));
         long oldestTicks = jobs.stream().mapToLong(Job::firstStartTicks).min().orElse(0);
+        Map<JobMark, String> idsByMark = idsByMark(jobs);
         // The kernel may skip a child in its list while a sibling ends. So each list is read twice.
         return Stream.concat(reapers.stream(), reapers.stream())
                 .flatMap(reaper -> ProcFs.children(reaper).stream())
                 .distinct()
                 .filter(pid -> !firstPids.contains(pid) && ProcFs.startTime(pid).orElse(-1L) >= oldestTicks)
-                .collect(Collectors.groupingBy(JobMembers::markOf));
+                .collect(Collectors.groupingBy(pid -> jobIdOf(pid, idsByMark)));
     }
 
-    private static String markOf(int pid) {
-        return ProcFs.environment(pid).getOrDefault(VARIABLE, "");
+    private static Map<JobMark, String> idsByMark(List<Job> jobs) {
+        return jobs.stream()
+                .filter(job -> job.keeperPid() == 0)
+                .collect(Collectors.toMap(job -> JobMark.ofJob(job.id()), Job::id, (first, _) -> first));
+    }
+
+    /** The mark comes first, because a program can overwrite or replace its environment. */
+    private static String jobIdOf(int pid, Map<JobMark, String> idsByMark) {
+        return Optional.ofNullable(idsByMark.get(JobMark.ofProcess(pid)))
+                .orElseGet(() -> ProcFs.environment(pid).getOrDefault(VARIABLE, ""));
     }
 
     /** Returns the job that has a process as its member. Reads only the ancestors of the process, if possible. */
@@ -118,7 +133,8 @@ final class JobMembers {
             return Optional.empty();
         }
         List<Integer> line = ProcFs.withAncestors(pid);
-        Set<String> marks = line.stream().map(JobMembers::markOf).collect(Collectors.toSet());
+        Map<JobMark, String> idsByMark = idsByMark(jobs);
+        Set<String> marks = line.stream().map(next -> jobIdOf(next, idsByMark)).collect(Collectors.toSet());
         for (Job job : jobs) {
             boolean isBelow = line.contains(job.firstPid()) || line.contains(job.keeperPid());
             boolean mayBeOrphan = marks.contains(job.id())
@@ -147,13 +163,20 @@ final class JobMembers {
 
     static Set<Integer> withDescendants(List<Integer> roots) {
         Set<Integer> found = new LinkedHashSet<>();
+        visitWithDescendants(roots, found::add);
+        return found;
+    }
+
+    /** Visits each process before it lists the children of that process. */
+    static void visitWithDescendants(List<Integer> roots, Consumer<Integer> visitor) {
+        Set<Integer> found = new HashSet<>();
         Deque<Integer> open = new ArrayDeque<>(roots);
         while (!open.isEmpty()) {
             int pid = open.remove();
             if (found.add(pid)) {
+                visitor.accept(pid);
                 open.addAll(ProcFs.children(pid));
             }
         }
-        return found;
     }
 }

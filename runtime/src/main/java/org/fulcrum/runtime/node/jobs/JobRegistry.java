@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.jobs;
 
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -36,6 +39,7 @@ final class JobRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobRegistry.class);
     private static final String ID_LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
     private static final int ID_LENGTH = 12;
+    private static final int MAX_ID_TRIES = 1_000;
     private static final int POLL_MILLIS = 1_000;
 
     /** Time between two searches for members, as a multiple of the time of one search. */
@@ -142,11 +146,27 @@ final class JobRegistry implements AutoCloseable {
                                 entry -> table.put(entry.closed(JobEntry.Stage.MERGED, job.id(), OptionalInt.empty())));
             }
         }
+        // Each process gets the mark before its children are listed, so no new child is missed.
+        JobMark mark = JobMark.ofJob(job.id());
+        List<Integer> roots = new ArrayList<>(List.of(job.firstPid()));
+        roots.addAll(members.known(job));
+        JobMembers.visitWithDescendants(roots, mark::applyTo);
         watch(job);
         return job;
     }
 
+    /** Avoids the marks of all known jobs, because the daemons of an ended job may still run. */
     private String newId() {
+        Set<JobMark> used =
+                entries().stream().map(entry -> JobMark.ofJob(entry.job().id())).collect(Collectors.toSet());
+        return Stream.generate(this::randomId)
+                .limit(MAX_ID_TRIES)
+                .filter(id -> !used.contains(JobMark.ofJob(id)))
+                .findFirst()
+                .orElseGet(this::randomId);
+    }
+
+    private String randomId() {
         byte[] bits = new byte[ID_LENGTH];
         random.nextBytes(bits);
         StringBuilder id = new StringBuilder("j-");
