@@ -24,12 +24,12 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
@@ -60,7 +60,8 @@ public final class NewFamily implements AutoCloseable {
     private final List<FamilyPlan.Birth> births;
     private final Map<Integer, Agent> agents = new HashMap<>();
     private final Map<Integer, Container> containersByPid = new HashMap<>();
-    private final TreeSet<Integer> usedPids = new TreeSet<>();
+    private final Set<Integer> usedPids = new HashSet<>();
+    private final String lastPid = Integer.toString(NextPids.forNewJob());
 
     /** Takes over the keeper and the agents that already exist. */
     public NewFamily(EarlyProcesses early, JobImage image, JobUser user) throws IOException {
@@ -115,7 +116,7 @@ public final class NewFamily implements AutoCloseable {
                 .filter(birth -> containerOf(birth.process().pid()).isPresent())
                 .toList());
         births.stream().map(FamilyPlan.Birth::process).filter(p -> !p.isAlive()).forEach(this::makeZombie);
-        // New processes get similar pids as at the old home. Otherwise, all moved jobs would count from 2.
+        // A container with its own pids continues to count where it was.
         image.containers().stream()
                 .filter(NewFamily::hasOwnPids)
                 .forEach(container -> agent(container.members().getFirst().pid())
@@ -125,7 +126,7 @@ public final class NewFamily implements AutoCloseable {
                                         .mapToInt(Container.Member::innerPid)
                                         .max()
                                         .orElseThrow())));
-        keeper.write(LAST_PID, Integer.toString(usedPids.last()));
+        keeper.write(LAST_PID, lastPid);
     }
 
     private void create(List<FamilyPlan.Birth> part) {
@@ -271,7 +272,7 @@ public final class NewFamily implements AutoCloseable {
         }
         keeper.write(LAST_PID, Integer.toString(tid - 1));
         ThreadRebuild.createWithNextId(process, tid);
-        keeper.write(LAST_PID, Integer.toString(usedPids.last()));
+        keeper.write(LAST_PID, lastPid);
     }
 
     /** Returns the agent with a pid of the job. */
