@@ -24,10 +24,12 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.inventory.Description.Holder;
 import org.fulcrum.runtime.linux.inventory.UsedFile.Use;
+import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.platform.job.FileLock;
 import org.fulcrum.runtime.platform.job.MemberFiles;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.platform.job.OpenFile;
+import org.fulcrum.runtime.platform.job.TimerValues;
 
 /** Reads what is behind the open file descriptions of a job. */
 final class OpenFileStates {
@@ -229,8 +231,9 @@ final class OpenFileStates {
             case "anon_inode:[timerfd]" -> {
                 ByteBuffer times = struct(ITIMERSPEC_BYTES);
                 RUNTIME.require("reading a timerfd", Nr.TIMERFD_GETTIME, file.fd(), times);
-                yield new OpenFile.TimerReader(
-                        (int) holder.info("clockid", 10), head(times, ITIMERSPEC_BYTES), holder.info("ticks", 10));
+                int clock = (int) holder.info("clockid", 10);
+                byte[] absolute = TimerValues.absolute(head(times, ITIMERSPEC_BYTES), Clocks.of(holder.pid(), clock));
+                yield new OpenFile.TimerReader(clock, absolute, holder.info("ticks", 10));
             }
             case "anon_inode:[eventpoll]" -> eventPoll(file);
             default -> throw new Unmovable(Obstacle.DESCRIPTOR, "cannot be created on another node");

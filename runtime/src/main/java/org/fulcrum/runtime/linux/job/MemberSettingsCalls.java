@@ -35,6 +35,7 @@ import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.job.JobUser;
 import org.fulcrum.runtime.platform.job.MemberSettings;
+import org.fulcrum.runtime.platform.job.TimerValues;
 
 /** Reads and sets the {@link MemberSettings} of a process. */
 final class MemberSettingsCalls {
@@ -144,8 +145,11 @@ final class MemberSettingsCalls {
         process.callOrThrow(process.leader(), "prctl", Nr.PRCTL, PR_SET_DUMPABLE, settings.dumpable() ? 1 : 0);
     }
 
-    /** Applies the other settings. The process must have all its descriptors, which may lie above its limit. */
-    static void complete(TracedProcess process, MemberSettings settings) {
+    /**
+     * Applies the other settings. The process must have all its descriptors, which may lie above its limit. The alarm
+     * counts {@code pausedNanos} as passed.
+     */
+    static void complete(TracedProcess process, MemberSettings settings, long pausedNanos) {
         Injection.Payload payload = process.injection().new Payload();
         List<Injection.Step> steps = new ArrayList<>();
         List<Long> own = ResourceLimits.all(process.pid());
@@ -155,7 +159,8 @@ final class MemberSettingsCalls {
             steps.add(Injection.Step.of("setrlimit", Nr.SETRLIMIT, i / 2, payload.add(limit)));
         }
         steps.add(Injection.Step.of("prctl", Nr.PRCTL, PR_SET_CHILD_SUBREAPER, settings.reapsOrphans() ? 1 : 0));
-        steps.add(Injection.Step.of("setitimer", Nr.SETITIMER, 0, payload.add(settings.realTimer()), 0));
+        steps.add(Injection.Step.of(
+                "setitimer", Nr.SETITIMER, 0, payload.add(TimerValues.after(settings.realTimer(), pausedNanos)), 0));
         steps.add(Injection.Step.tolerant("prctl", Nr.PRCTL, PR_TIMER_CREATE_RESTORE_IDS, 0));
         payload.write();
         process.batch(process.leader(), steps);

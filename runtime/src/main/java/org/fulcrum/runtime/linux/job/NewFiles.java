@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux.job;
 
+import static org.fulcrum.runtime.abi.ClockFlags.TIMER_ABSTIME;
 import static org.fulcrum.runtime.abi.FileControl.F_ADD_SEALS;
 import static org.fulcrum.runtime.abi.FileControl.F_SETFL;
 import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
@@ -236,8 +237,10 @@ public final class NewFiles implements AutoCloseable {
             }
             case OpenFile.SignalReader reader -> createBy(Nr.SIGNALFD4, -1, longs(reader.mask()), Long.BYTES, 0);
             case OpenFile.TimerReader timer -> {
-                int fd = createBy(Nr.TIMERFD_CREATE, timer.clock(), 0);
-                RUNTIME.require("setting a timerfd", Nr.TIMERFD_SETTIME, fd, 0, timer.times());
+                // Only the agent has the clocks of the job.
+                int inJob = agent.require("creating a timerfd", Nr.TIMERFD_CREATE, timer.clock(), 0);
+                agent.require("setting a timerfd", Nr.TIMERFD_SETTIME, inJob, TIMER_ABSTIME, timer.times());
+                int fd = pool.add(agent.take(inJob));
                 if (timer.ticks() != 0) {
                     RUNTIME.require("setting a timerfd", Nr.IOCTL, fd, TFD_IOC_SET_TICKS, longs(timer.ticks()));
                 }

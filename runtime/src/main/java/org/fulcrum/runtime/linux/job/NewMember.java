@@ -142,7 +142,8 @@ public final class NewMember implements AutoCloseable {
             ProcessImage resuming = new InterruptedWaits(process).withTimeoutsAfterMove(image);
             MemberSettingsCalls.completeThreads(process, member.settings(), user);
             descriptors.complete();
-            MemberSettingsCalls.complete(process, member.settings());
+            MemberSettingsCalls.complete(
+                    process, member.settings(), InterruptedWaits.clockNanos(process) - image.clockNanos());
             new SettingsCalls(process).apply(process.leader(), image.settings());
             process.leaveInWaitingLoop();
             return resuming.threadsOnly();

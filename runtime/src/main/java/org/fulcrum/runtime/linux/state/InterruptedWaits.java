@@ -101,7 +101,7 @@ public final class InterruptedWaits {
     /**
      * Returns CLOCK_MONOTONIC as a stopped process sees it, in nanoseconds. The process keeps this clock when it moves.
      */
-    static long clockNanos(TracedProcess process) {
+    public static long clockNanos(TracedProcess process) {
         Injection.Payload payload = process.injection().new Payload();
         long at = payload.reserve(TIMESPEC_BYTES);
         payload.write();

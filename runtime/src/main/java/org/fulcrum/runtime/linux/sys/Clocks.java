@@ -1,8 +1,10 @@
 package org.fulcrum.runtime.linux.sys;
 
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_BOOTTIME_ALARM;
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC;
 import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_MONOTONIC_RAW;
+import static org.fulcrum.runtime.abi.ClockFlags.CLOCK_REALTIME;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,6 +75,19 @@ public final class Clocks {
         Reading own = offsetsOf("self");
         Reading now = now();
         return new Reading(now.monotonic() + its.monotonic() - own.monotonic(), now.boot() + its.boot() - own.boot());
+    }
+
+    /** Returns the current value of one clock of a process, in nanoseconds. 0 if the process has ended. */
+    public static long of(int pid, int clock) {
+        try {
+            return switch (clock) {
+                case CLOCK_MONOTONIC -> of(pid).monotonic();
+                case CLOCK_BOOTTIME, CLOCK_BOOTTIME_ALARM -> of(pid).boot();
+                default -> read(CLOCK_REALTIME);
+            };
+        } catch (IOException ended) {
+            return 0;
+        }
     }
 
     private static Reading offsetsOf(String process) throws IOException {

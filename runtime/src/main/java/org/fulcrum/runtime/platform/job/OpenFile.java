@@ -80,7 +80,7 @@ public record OpenFile(int flags, Content content) {
     /** A signalfd. */
     public record SignalReader(long mask) implements Content {}
 
-    /** A timerfd, with its struct itimerspec and its unread expirations. */
+    /** A timerfd, with its unread expirations. Its struct itimerspec has the absolute time on the job's clock. */
     public record TimerReader(int clock, byte[] times, long ticks) implements Content {}
 
     /** An epoll instance. {@link MemberFiles#watches} has its entries. */
