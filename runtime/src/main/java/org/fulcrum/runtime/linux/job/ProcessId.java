@@ -30,7 +30,7 @@ public record ProcessId(int pid, long startTicks) {
         return ProcFs.startTime(pid).equals(Optional.of(startTicks));
     }
 
-    /** Returns whether the process exists and is no zombie. */
+    /** Returns whether the process has a living thread. */
     public boolean isAlive() {
         return ProcFs.isAlive(pid, startTicks);
     }

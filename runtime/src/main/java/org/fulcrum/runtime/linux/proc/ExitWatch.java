@@ -49,10 +49,7 @@ public final class ExitWatch implements AutoCloseable {
 
     /** Returns whether a process has a living thread. Its main thread may be a zombie. */
     public static boolean runs(int pid, long startTicks) {
-        return ProcStat.of(pid)
-                .filter(stat ->
-                        stat.startTicks() == startTicks && (stat.threads() > 1 || "ZX".indexOf(stat.state()) < 0))
-                .isPresent();
+        return ProcFs.isAlive(pid, startTicks);
     }
 
     /**

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux.proc;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -31,6 +33,11 @@ public final class ProcFs {
 
     /** Mark of kernel threads in the flags field of /proc/PID/stat (linux/sched.h). */
     private static final long PF_KTHREAD = 0x0020_0000;
+
+    /** Marks of a thread that is ending, in the same field. */
+    private static final long PF_EXITING = 0x4;
+
+    private static final long PF_SIGNALED = 0x400;
 
     /**
      * Beginning of the name of a file in memory that is a copy of a home node's file. The path of that file follows.
@@ -200,11 +207,31 @@ public final class ProcFs {
         }
     }
 
-    /** Returns whether the process with this start time exists and is no zombie. */
+    /** Returns whether the process with this start time has a living thread. Its first thread may have ended. */
     public static boolean isAlive(int pid, long startTicks) {
+        return ProcStat.of(pid)
+                .filter(stat -> stat.startTicks() == startTicks
+                        && (!hasEnded(stat.state())
+                                || stat.threads() > 1 && threads(pid).stream().anyMatch(ProcFs::continues)))
+                .isPresent();
+    }
+
+    /** Returns whether the process with this start time still has its first thread. Only then can it move. */
+    public static boolean hasFirstThread(int pid, long startTicks) {
+        return ProcStat.of(pid)
+                .filter(stat -> stat.startTicks() == startTicks && !hasEnded(stat.state()))
+                .isPresent();
+    }
+
+    private static boolean hasEnded(char state) {
+        return state == 'Z' || state == 'X';
+    }
+
+    /** When a process ends, each of its threads gets SIGKILL, and then takes a moment to disappear. */
+    private static boolean continues(int tid) {
         try {
-            String[] words = stat(pid);
-            return Long.parseLong(words[19]) == startTicks && !words[0].equals("Z") && !words[0].equals("X");
+            boolean isKilled = (pendingSignalMask(tid) & Signals.bit(SIGKILL)) != 0;
+            return !isKilled && (Long.parseLong(stat(tid)[6]) & (PF_EXITING | PF_SIGNALED)) == 0;
         } catch (IOException gone) {
             return false;
         }

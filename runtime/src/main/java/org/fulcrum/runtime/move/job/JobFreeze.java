@@ -80,7 +80,7 @@ final class JobFreeze implements AutoCloseable {
     }
 
     private void freezeProcess(ProcessId process) throws MoveFailed {
-        if (frozen.containsKey(process.pid()) || !process.isAlive()) {
+        if (frozen.containsKey(process.pid()) || !ProcFs.hasFirstThread(process.pid(), process.startTicks())) {
             return;
         }
         handover.claim(process);

@@ -154,7 +154,7 @@ public final class ManagedProcess {
      * Returns true if the registered process still exists. Zombies and later processes with the same pid do not count.
      */
     public boolean exists() {
-        return ProcFs.isAlive(pid(), startTicks);
+        return ProcFs.hasFirstThread(pid(), startTicks);
     }
 
     /** Returns whether the process exists and has not been killed. A killed process takes a moment to end. */
