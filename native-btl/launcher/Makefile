@@ -31,8 +31,8 @@ $(OUT)/fulcrum-mpirun: $(wildcard ../mpirun/*.[ch] ../openmpi/best_nodes.[ch] ..
 $(OUT)/fulcrum-slurm: $(wildcard ../slurm/*.[ch] ../keeper/signals.[ch] ../self/conversation.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
 
-$(OUT)/mpich-finalize.so: ../mpich/finalize.c Makefile | $(OUT)
-	$(CC) $(ALL_CFLAGS) -fPIC -shared -o $@ $<
+$(OUT)/mpich-finalize.so: ../mpich/finalize.c ../mpich/own_memory.c Makefile | $(OUT)
+	$(CC) $(ALL_CFLAGS) -fPIC -shared -o $@ $(filter %.c,$^)
 
 # parasite.c and usage.c are copied into other processes. They have no libc and no data. Their linker scripts define the
 # addresses of their functions.

@@ -10,7 +10,8 @@
 static const char options_without_value[] =
 	" genvnone genvall envnone envall l prepend-rank v verbose debug info version h help print-all-exitcodes"
 	" enable-x disable-x enable-auto-cleanup disable-auto-cleanup dac enable-hostname-propagation"
-	" disable-hostname-propagation enable-profile disable-profile pmi-port skip-launch-node topo-debug ";
+	" disable-hostname-propagation enable-profile disable-profile pmi-port skip-launch-node topo-debug"
+	" report-bindings hybrid-hosts profile ";
 
 static const struct setting settings[] = {
 	{"MPIR_CVAR_NOLOCAL", "1", "uses no shared memory between the ranks of a node"},
@@ -40,7 +41,7 @@ static void handle_settings(const struct launch *launch, setting_handler handle)
 				    beside_this_program("mpich-finalize.so"));
 
 	unsetenv("LD_PRELOAD");
-	handle((struct setting){"LD_PRELOAD", libraries, "prevents a hang of MPI_Finalize with UCX"});
+	handle((struct setting){"LD_PRELOAD", libraries, "prevents a hang of MPI_Finalize with UCX, and files in /dev/shm"});
 }
 
 /* Returns the number of words of the option that begins at this word. */

@@ -67,6 +67,7 @@ class RecognitionTest {
         "-n 2 ring -n 3, -n 2 @ ring -n 3",
         "-l -genv A 1 -env B=2 -np=2 ring, -l -genv A 1 -env B=2 -np=2 @ ring",
         "--prepend-rank ring : -n 1 -wdir /tmp leader x, --prepend-rank @ ring : -n 1 -wdir /tmp @ leader x",
+        "-profile -hybrid-hosts -report-bindings ring, -profile -hybrid-hosts -report-bindings @ ring",
         "-n, -n"
     })
     void eachProgramOfMpichStartsAsARank(String arguments, String changed) throws Exception {

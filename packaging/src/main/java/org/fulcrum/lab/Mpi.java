@@ -15,7 +15,9 @@ public enum Mpi {
     /** Debian's MPICH, which uses UCX. */
     MPICH("MPICH", List.of()),
     /** MPICH from conda-forge, for which an mpi4py exists. */
-    NEW_MPICH("MPICH 4.3", List.of("mpich=4.3", "mpi4py"));
+    NEW_MPICH("MPICH 4.3", List.of("mpich=4.3", "mpi4py")),
+    /** MPICH from conda-forge that creates shared memory even for a single rank. */
+    MPICH_5("MPICH 5.0", List.of("mpich=5.0"));
 
     private static final Path CACHE = Path.of("/var/cache/fulcrum-mpi");
 

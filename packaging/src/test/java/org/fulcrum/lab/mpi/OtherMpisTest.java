@@ -73,7 +73,7 @@ class OtherMpisTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"OPEN_MPI_5", "MPICH", "NEW_MPICH"})
+    @EnumSource(names = {"OPEN_MPI_5", "MPICH", "NEW_MPICH", "MPICH_5"})
     void allMessagesArriveWhileRanksAreMoved(Mpi mpi) throws IOException {
         String program = install(mpi).resolve("exchange").toString();
         MpiJob job = start(mpi, program, "--host", "n1:2,n2", "-n", "3", program, "--messages", MpiLab.MANY_MESSAGES);
