@@ -367,7 +367,6 @@ public final class Nr {
     /** gettid(2). */
     public static final int GETTID = 186;
 
-
     /** tkill(2). */
     public static final int TKILL = 200;
 

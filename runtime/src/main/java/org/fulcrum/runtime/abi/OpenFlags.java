@@ -12,6 +12,7 @@ public final class OpenFlags {
     public static final int O_WRONLY = 1;
     public static final int O_RDWR = 2;
     public static final int O_ACCMODE = 3;
+    public static final int O_NOATIME = 01000000;
     public static final int O_CREAT = 0x40;
     public static final int O_EXCL = 0x80;
     public static final int O_APPEND = 0x400;

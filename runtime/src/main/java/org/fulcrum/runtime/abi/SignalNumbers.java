@@ -4,6 +4,7 @@ package org.fulcrum.runtime.abi;
 public final class SignalNumbers {
     public static final int SIGINT = 2;
     public static final int SIGTRAP = 5;
+    public static final int SIGQUIT = 3;
     public static final int SIGKILL = 9;
     public static final int SIGUSR1 = 10;
     public static final int SIGPIPE = 13;
@@ -23,6 +24,7 @@ public final class SignalNumbers {
     public static final int SI_TKILL = -6;
     public static final int SI_TIMER = -2;
     public static final int SI_QUEUE = -1;
+    public static final int SI_USER = 0;
     public static final int SI_KERNEL = 0x80;
 
     public static final int SIG_UNBLOCK = 1;

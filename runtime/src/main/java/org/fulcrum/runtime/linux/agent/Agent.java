@@ -2,11 +2,13 @@ package org.fulcrum.runtime.linux.agent;
 
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_DUMPABLE;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_SEQPACKET_CLOEXEC;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_RCVTIMEO;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
 
@@ -132,6 +134,7 @@ public final class Agent implements SystemCalls, AutoCloseable {
             bytes = Kernel.call(Nr.READ, socket, message.address(), message.size());
         } while (bytes == -Errno.EINTR);
         if (bytes != (long) HEAD_BYTES + packed.data().length) {
+            Kernel.call(Nr.PIDFD_SEND_SIGNAL, pidfd, SIGKILL, 0, 0); // ends most waits for a file server
             close();
             throw new IllegalStateException("an agent was killed, or has not answered for " + TIMEOUT_SECONDS + " s");
         }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.inventory.Description.Holder;
 import org.fulcrum.runtime.linux.net.RuntimeSockets;
@@ -22,6 +23,7 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.platform.job.FamilyPlan;
+import org.fulcrum.runtime.platform.job.FileLock;
 import org.fulcrum.runtime.platform.job.Kinship;
 import org.fulcrum.runtime.platform.job.MemberFiles;
 import org.fulcrum.runtime.platform.job.Obstacle;
@@ -32,6 +34,7 @@ import org.fulcrum.runtime.platform.job.OpenFile;
  * because the runtime has copies of the job's descriptors until then.
  */
 public final class JobInventory implements AutoCloseable {
+    private static final int START_FIELD = 19;
     private static final int EXIT_SIGNAL_FIELD = 35;
     private static final int EXIT_CODE_FIELD = 49;
 
@@ -102,6 +105,24 @@ public final class JobInventory implements AutoCloseable {
                                 states.locksOf(pid))));
         files = used.all();
         attachments = used.attachments();
+        livingMembers().forEach(pid -> checkLocks(pid, outsiders));
+        IdentityChecks.checkStartTimes(this);
+    }
+
+    /** A lock is free for a moment between the two homes. A process that has the file open may try to take it then. */
+    private void checkLocks(int pid, Outsiders outsiders) {
+        MemberFiles own = filesOf(pid);
+        own.locks().stream()
+                .filter(FileLock::exclusive)
+                .flatMap(lock -> own.descriptors().stream().filter(entry -> entry.number() == lock.descriptor()))
+                .map(entry -> descriptions.get(entry.openFile()))
+                .distinct()
+                .filter(file -> !outsiders.holding(file.fd()).isEmpty())
+                .forEach(file -> findings.block(
+                        Obstacle.DESCRIPTOR,
+                        pid,
+                        "it has locked " + file.link() + ", which a process outside the job has open and could lock"
+                                + " during the move; wait until the job has released the lock"));
     }
 
     private void checkNameInContainer(Description file) {
@@ -136,7 +157,9 @@ public final class JobInventory implements AutoCloseable {
         String[] stat = ProcFs.stat(pid);
         boolean isZombie = stat[0].equals("Z");
         if (isZombie && ProcFs.threads(pid).size() > 1) {
-            findings.block(Obstacle.BUSY, pid, "its first thread has ended; wait for its end");
+            boolean lasts = ProcFs.isAlive(pid, Long.parseLong(stat[START_FIELD]));
+            findings.block(
+                    lasts ? Obstacle.PROCESS : Obstacle.BUSY, pid, "its first thread has ended; wait for its end");
         }
         int parent = MemberChecks.numbers(status, "PPid").getLast();
         family.add(new Kinship(
@@ -221,6 +244,11 @@ public final class JobInventory implements AutoCloseable {
     /** Returns the files of all living processes. */
     public Map<Integer, MemberFiles> filesByPid() {
         return memberFiles;
+    }
+
+    /** Returns the processes whose files were read. */
+    Set<Integer> livingMembers() {
+        return new TreeSet<>(memberFiles.keySet());
     }
 
     /** Returns the files of a living process. */

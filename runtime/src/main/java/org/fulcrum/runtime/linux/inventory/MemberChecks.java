@@ -6,13 +6,14 @@ import static org.fulcrum.runtime.abi.FileControl.KCMP_VM;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.KernelText;
 import org.fulcrum.runtime.linux.proc.Privileges;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -25,6 +26,8 @@ public final class MemberChecks {
     private static final List<String> LINKS = List.of(
             "root", "ns/mnt", "ns/user", "ns/net", "ns/ipc", "ns/uts", "ns/pid", "ns/pid_for_children", "ns/time");
     private static final List<String> RESTRICTIONS = List.of("Seccomp", "Seccomp_filters");
+    private static final Pattern UNCONFINED =
+            Pattern.compile("unconfined|.* \\(unconfined\\)|[^: ]+:[^: ]+:unconfined_(\\w+_)?t(:\\S*)?");
     static final String REMEDY = "; move the processes one by one";
 
     private MemberChecks() {}
@@ -53,7 +56,20 @@ public final class MemberChecks {
 
     /** Returns whether a link in /proc/PID leads to the same file for two processes. */
     static boolean isSame(String link, int pid, int other) throws IOException {
-        return Files.isSameFile(Path.of("/proc/" + pid, link), Path.of("/proc/" + other, link));
+        return keyOf(link, pid).equals(keyOf(link, other));
+    }
+
+    /** Uses cached attributes, because the server of a root directory may not answer. */
+    private static String keyOf(String link, int pid) throws IOException {
+        String path = "/proc/" + pid + "/" + link;
+        return FileStatus.ofTarget(path)
+                .orElseThrow(() -> new NoSuchFileException(path))
+                .key();
+    }
+
+    /** Reads a label of AppArmor, which ends with its mode, or of SELinux, in which only the type confines. */
+    static boolean isUnconfined(String label) {
+        return UNCONFINED.matcher(label.replace('\0', ' ').strip()).matches();
     }
 
     /** {@code firstOfContainer} is the scope's model for a process outside all containers. */
@@ -88,7 +104,7 @@ public final class MemberChecks {
             }
         }
         String label = ProcFs.text(pid, "attr/current").orElse("");
-        if (!label.contains("unconfined")
+        if (!isUnconfined(label)
                 && !label.equals(ProcFs.text(scope.model(), "attr/current").orElse(""))) {
             findings.block(Obstacle.CONFINED, pid, "a new home cannot apply its label of SELinux or AppArmor" + REMEDY);
         }

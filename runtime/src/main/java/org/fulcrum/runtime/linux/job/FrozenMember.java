@@ -26,18 +26,30 @@ public final class FrozenMember {
     private final int pid;
     private final HomeProcess.CrashRecord record;
     private final HomeProcess frozen;
+    private final ProcessId id;
     private @Nullable ProcessImage captured;
+    private List<byte[]> movedSignals = List.of();
 
     /** Freezes a process. */
     public FrozenMember(int pid, HomeProcess.CrashRecord record) {
         this.pid = pid;
         this.record = record;
+        id = ProcessId.of(pid);
         frozen = HomeProcess.freeze(pid, record);
     }
 
     /** Returns the pid on this node. */
     public int pid() {
         return pid;
+    }
+
+    public ProcessId id() {
+        return id;
+    }
+
+    /** Returns the siginfos of the signals that {@link #capture} has found. */
+    public List<byte[]> movedSignals() {
+        return movedSignals;
     }
 
     /** Captures the process. All processes of the job must be frozen, because they send signals to each other. */
@@ -52,6 +64,7 @@ public final class FrozenMember {
                         read.threads().stream()
                                 .map(t -> t.withPending(pending(process, t.tid())))
                                 .toList()));
+        movedSignals = image.allPending().toList();
         PageSelection pages = selector.select(pid, image.with(files.withFileNumbers(image.mappings())), Map.of());
         ProcessUsage usage =
                 frozen.usage().withPeaks(peaks).plus(frozen.usedAway(image).orElse(ProcessUsage.NONE));

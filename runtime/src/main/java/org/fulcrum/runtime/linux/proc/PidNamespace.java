@@ -28,6 +28,13 @@ public final class PidNamespace {
         return Integer.parseInt(ids(localTid).getLast());
     }
 
+    /** Returns the id that one process sees for another, which is in its namespace or below. 0 if there is none. */
+    public static int idSeenBy(int viewer, int pid) {
+        int level = ids(viewer).size() - 1;
+        List<String> ids = ids(pid);
+        return level < ids.size() ? Integer.parseInt(ids.get(level)) : 0;
+    }
+
     /** Returns the ids that some threads of a process have in its own namespace. */
     public static List<Integer> innerIds(int pid, Collection<Integer> localTids) {
         return isNested(pid)

@@ -10,6 +10,9 @@ import java.nio.ByteOrder;
 
 /** Reads and changes a siginfo_t (sigaction(2)): 128 bytes, little-endian. */
 public final class SignalInfo {
+    /** Size of a siginfo_t. */
+    public static final int BYTES = 128;
+
     private static final int ERRNO_OFFSET = 4;
     private static final int CODE_OFFSET = 8;
     private static final int MARK = 0x4655_0000;

@@ -18,6 +18,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.fulcrum.postal.codec.FrameReader;
@@ -34,14 +35,38 @@ import org.fulcrum.runtime.linux.trace.Tracer;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.job.FileLock;
 import org.fulcrum.runtime.wire.ImageCodec;
+import org.fulcrum.runtime.wire.RecordCodec;
 
 /**
  * The processes of a job that wait in their waiting loops, untraced. A directory has one file per process, with the
  * registers to resume with. A runtime can repeat each operation after an earlier runtime has died in it.
  */
 public record FrozenCopy(Path directory) {
+    private static final String CAPTURE = "capture";
+
     /** The locks of one process. */
     public record Locks(ProcessId process, List<FileLock> held) {}
+
+    /** The signals that were pending in a process at its capture, as siginfos. */
+    public record CapturedSignals(ProcessId process, int pidInJob, List<byte[]> signals) {}
+
+    /** The signals of all processes, and the time of the commit in milliseconds since 1970. */
+    public record Capture(long millis, List<CapturedSignals> members) {}
+
+    void storeCapture(Capture capture) throws IOException {
+        Files.write(directory.resolve(CAPTURE), RecordCodec.encode(Capture.class, capture));
+    }
+
+    /** Returns and removes the stored capture. */
+    Optional<Capture> takeCapture() throws IOException {
+        Path file = directory.resolve(CAPTURE);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        Files.delete(file);
+        return Optional.of(RecordCodec.decode(Capture.class, new FrameReader(bytes)));
+    }
 
     /** Returns the record of one process. */
     public HomeProcess.CrashRecord recordOf(ProcessId process) {

@@ -11,6 +11,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
@@ -52,6 +54,7 @@ final class JobDeparture {
     private final MoveProgress progress;
     private final JobPrecopy precopy;
     private boolean hasResumed;
+    private List<Reason> frozenReasons = List.of();
     private List<Segment> createdSegments = List.of();
 
     JobDeparture(
@@ -63,7 +66,7 @@ final class JobDeparture {
             JobExamination examination,
             MoveProgress progress) {
         this.progress = progress;
-        precopy = new JobPrecopy(context, link);
+        precopy = new JobPrecopy(context, job, link);
         this.context = context;
         this.handovers = handovers;
         this.job = job;
@@ -108,9 +111,7 @@ final class JobDeparture {
         if (handover.record().state() == JobHandover.KEPT) {
             return failure;
         }
-        verdict.reasons().stream()
-                .filter(reason -> reason.severity() == Reason.Severity.WARNING)
-                .forEach(warnings);
+        warningsOf(verdict.reasons(), frozenReasons).forEach(warnings);
         if (!hasResumed) {
             progress.programResumed();
         }
@@ -121,6 +122,14 @@ final class JobDeparture {
                 cost.bytes() + link.contentBytes() + precopy.shared().bytes(),
                 cost.totalMillis(),
                 cost.frozenMillis()));
+    }
+
+    /** Returns the warnings from before the freeze, and those of other kinds that only the frozen job has. */
+    private static List<Reason> warningsOf(List<Reason> running, List<Reason> frozen) {
+        Set<String> codes = running.stream().map(Reason::code).collect(Collectors.toSet());
+        return Stream.concat(running.stream(), frozen.stream().filter(reason -> !codes.contains(reason.code())))
+                .filter(reason -> reason.severity() == Reason.Severity.WARNING)
+                .toList();
     }
 
     private MoveResult rolledBack(String cause) {
@@ -187,8 +196,12 @@ final class JobDeparture {
                 throw new MoveFailed("ended", "the job has ended", true);
             }
             context.reached(JobFaultPoint.JOB_FROZEN);
-            try (JobExamination.Result found = examination.examineFrozen(members)) {
-                List<Reason> blockers = blockers(found.reasons());
+            JobExamination.Result found = examination.examineFrozen(members);
+            try {
+                frozenReasons = found.reasons();
+                List<Reason> blockers = blockers(
+                        Stream.concat(frozenReasons.stream(), examination.memoryBlocker(members, found).stream())
+                                .toList());
                 if (!blockers.isEmpty()) {
                     return blockers;
                 }
@@ -203,10 +216,11 @@ final class JobDeparture {
                                         found.fileBytes(true) - precopy.shared().bytes())));
                 if (blockers.isEmpty()) {
                     progress.phase(MovePhase.STREAM);
-                    sender.send(pages, startRelays(handover.record(), found), progress::bytesDone);
+                    examination.transfer(sender, pages, startRelays(handover.record(), found), progress::bytesDone);
                     context.reached(JobFaultPoint.JOB_SENT);
                     JobMessage unusedPrepared = link.receive(JobMessage.Done.class);
                     progress.beginCommit();
+                    LateSignals.noteCapture(handover.copy(), freeze.members(), found.inventory());
                     freeze.leaveWaiting();
                     handover.succeed(
                             job,
@@ -220,6 +234,8 @@ final class JobDeparture {
                                     List.of()));
                 }
                 return blockers;
+            } finally {
+                examination.release(found);
             }
         }
     }

@@ -3,10 +3,13 @@ package org.fulcrum.runtime.move.job;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
@@ -15,15 +18,21 @@ import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.agent.WatchedThread;
 import org.fulcrum.runtime.linux.inventory.Containers;
 import org.fulcrum.runtime.linux.inventory.CopyChecks;
+import org.fulcrum.runtime.linux.inventory.HostNames;
+import org.fulcrum.runtime.linux.inventory.IdentityChecks;
 import org.fulcrum.runtime.linux.inventory.JobFindings;
 import org.fulcrum.runtime.linux.inventory.JobInventory;
 import org.fulcrum.runtime.linux.inventory.JobScope;
 import org.fulcrum.runtime.linux.inventory.MemberChecks;
+import org.fulcrum.runtime.linux.inventory.MemoryNeed;
+import org.fulcrum.runtime.linux.inventory.PidFiles;
 import org.fulcrum.runtime.linux.inventory.ScratchListing;
 import org.fulcrum.runtime.linux.inventory.SystemVObjects;
 import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.rules.Preflight;
@@ -36,8 +45,12 @@ import org.fulcrum.runtime.platform.job.Relay;
 import org.fulcrum.runtime.platform.job.ScratchEntry;
 import org.fulcrum.runtime.platform.job.Segment;
 import org.fulcrum.runtime.precopy.WriteSampler;
+import org.fulcrum.runtime.slurm.JobGroups;
 
-/** Examines a job and a possible new home, before the freeze and again after it. Used by one thread. */
+/**
+ * Examines a job and a possible new home, before the freeze and again after it. Fails if a file server of the job does
+ * not answer for 10 s. Used by one thread.
+ */
 final class JobExamination implements AutoCloseable {
     /** Files have coarse times, and a caller creates the job's output and script just before the job. */
     private static final long START_TOLERANCE_MILLIS = 2_000;
@@ -47,6 +60,16 @@ final class JobExamination implements AutoCloseable {
 
     private static final int MAX_PROCESSES = 4_096;
 
+    private static final WatchedThread.Limits LIMITS =
+            new WatchedThread.Limits(Duration.ofSeconds(10), Duration.ofMinutes(5));
+
+    /** The transfer may take any time, and one fsync(2) may have to write much. */
+    private static final WatchedThread.Limits TRANSFER_LIMITS =
+            new WatchedThread.Limits(Duration.ofSeconds(60), Duration.ofDays(1));
+
+    /** The examinations that were given up, and whose threads still wait. Each further one would add a thread. */
+    private static final Set<JobExamination> STUCK = ConcurrentHashMap.newKeySet();
+
     private final JobContext context;
     private final Job job;
     private final JobMoves.Options options;
@@ -55,6 +78,7 @@ final class JobExamination implements AutoCloseable {
     private final UserAgent agent;
     private final FileSources sources;
     private final JobScratch scratch;
+    private final WatchedThread thread;
 
     /**
      * The result of one examination. Must be closed soon.
@@ -106,6 +130,10 @@ final class JobExamination implements AutoCloseable {
         this.job = job;
         this.options = options;
         this.target = target;
+        if (STUCK.stream().anyMatch(earlier -> earlier.job.id().equals(job.id()))) {
+            throw new IOException(
+                    "an earlier access to its files has not ended; check the servers of its file systems, and try again");
+        }
         JobUser user = MemberChecks.userOf(job.firstPid());
         if (user.uid() != job.uid()) {
             throw new IOException("its first process now belongs to another user");
@@ -119,6 +147,8 @@ final class JobExamination implements AutoCloseable {
         }
         sources = new FileSources(agent, context.moves().hashes(), target);
         scratch = new JobScratch(context, job, agent);
+        thread = new WatchedThread(
+                "examine " + job.id(), () -> target.filter(JobLink::isWaiting).isPresent());
     }
 
     Agent root() {
@@ -140,6 +170,29 @@ final class JobExamination implements AutoCloseable {
      * @param measures whether to measure how fast the job writes, which takes 0.2 s
      */
     Verdict verdict(boolean waitsForHashes, boolean measures) throws IOException {
+        return thread.call(LIMITS, () -> findVerdict(waitsForHashes, measures), _ -> {});
+    }
+
+    /** Sends the frozen job. Fails if a file server does not answer for 60 s. */
+    void transfer(JobSender sender, StreamSocket pages, List<Relay> relays, LongConsumer progress) throws IOException {
+        boolean unusedSent = thread.call(
+                TRANSFER_LIMITS,
+                () -> {
+                    sender.send(pages, relays, bytes -> {
+                        thread.noteProgress();
+                        progress.accept(bytes);
+                    });
+                    return true;
+                },
+                _ -> {});
+    }
+
+    /** Closes a result. That may wait for a file server too. */
+    void release(Result result) {
+        thread.cleanUp(LIMITS, result::close);
+    }
+
+    private Verdict findVerdict(boolean waitsForHashes, boolean measures) throws IOException {
         Set<Integer> members = context.home().members(job);
         List<Reason> reasons = new ArrayList<>();
         long bytes = 0;
@@ -167,7 +220,9 @@ final class JobExamination implements AutoCloseable {
                         .filter(reason -> !isBusy(reason))
                         .toList();
                 if (attempt == ATTEMPTS || Verdict.of(lasting, 0, 0).possible()) {
-                    reasons.addAll(lasting);
+                    checkIdentity(result);
+                    result.reasons().stream().filter(reason -> !isBusy(reason)).forEach(reasons::add);
+                    reasons.addAll(checkMemory(members, bytes, result.fileBytes(true)));
                     bytes += result.fileBytes(false);
                     break;
                 }
@@ -191,6 +246,40 @@ final class JobExamination implements AutoCloseable {
                         context.activities().complete(options.timing()));
     }
 
+    /** Adds the warnings that are too expensive for the pause. */
+    private void checkIdentity(Result result) throws IOException {
+        JobInventory inventory = result.inventory();
+        HostNames hostNames = HostNames.ofNode();
+        hostNames.check(inventory);
+        new PidFiles(agent, inventory, hostNames, job.startedMillis() - START_TOLERANCE_MILLIS, !job.isOfSlurm())
+                .check(result.scratch());
+        IdentityChecks.checkKeys(agent, inventory.findings());
+    }
+
+    /** Checks the job's limit. Asks the target again, because the first offer has lacked the files in memory. */
+    private List<Reason> checkMemory(Set<Integer> members, long processBytes, long fileBytes) throws IOException {
+        List<Reason> reasons = new ArrayList<>();
+        MemoryNeed.of(members, fileBytes).finding(memoryLimit()).ifPresent(reasons::add);
+        if (fileBytes > 0) {
+            offer(members, processBytes + fileBytes).stream()
+                    .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                    .forEach(reasons::add);
+        }
+        return reasons;
+    }
+
+    /** Returns a blocker if the job has grown, so that its copy would exceed its limit. */
+    Optional<Reason> memoryBlocker(Set<Integer> members, Result result) {
+        return job.isOfSlurm()
+                ? MemoryNeed.of(members, result.fileBytes(true)).blocker(memoryLimit())
+                : Optional.empty();
+    }
+
+    /** Returns 0 for no limit. Only a job of Slurm keeps a limit at a new home; other jobs with limits cannot move. */
+    private long memoryLimit() {
+        return JobGroups.of(job.firstPid()).map(JobGroups::limitBytes).orElse(0L);
+    }
+
     /** Asks the target whether it accepts the job with this much memory. */
     List<Reason> offer(Set<Integer> members, long bytes) throws IOException {
         if (target.isEmpty()) {
@@ -211,12 +300,14 @@ final class JobExamination implements AutoCloseable {
                 .reasons();
     }
 
+    /** The caller must pass the result to {@link #release}. */
     Result examineRunning(Set<Integer> members) throws IOException {
-        return examine(members, false, false);
+        return thread.call(LIMITS, () -> examine(members, false, false), Result::close);
     }
 
+    /** The caller must pass the result to {@link #release}. */
     Result examineFrozen(Set<Integer> members) throws IOException {
-        return examine(members, false, true);
+        return thread.call(LIMITS, () -> examine(members, false, true), Result::close);
     }
 
     /** Returns the scratch entries of a result that the job has named. */
@@ -272,7 +363,14 @@ final class JobExamination implements AutoCloseable {
 
     @Override
     public void close() {
-        agent.close();
-        root.close();
+        if (thread.isGivenUp()) {
+            STUCK.add(this);
+        }
+        thread.cleanUp(LIMITS, () -> {
+            STUCK.remove(this);
+            agent.close();
+            root.close();
+        });
+        thread.close();
     }
 }

@@ -44,6 +44,7 @@ final class JobLink implements AutoCloseable {
     private final FrameStream stream;
     private @Nullable NativeMemory frame;
     private long contentBytes;
+    private volatile boolean isWaiting;
 
     /** Thrown when the other node has answered with {@link JobMessage.Failed}. */
     static final class PeerFailed extends IOException {
@@ -69,7 +70,12 @@ final class JobLink implements AutoCloseable {
     }
 
     <T extends JobMessage> T receive(Class<T> expected) throws IOException {
-        stream.receive();
+        isWaiting = true;
+        try {
+            stream.receive();
+        } finally {
+            isWaiting = false;
+        }
         return received(expected);
     }
 
@@ -91,6 +97,11 @@ final class JobLink implements AutoCloseable {
             stream.receive();
         }
         send(new JobMessage.Answer(List.of(blocker)));
+    }
+
+    /** Returns whether a thread waits for a message. Any thread may ask. */
+    boolean isWaiting() {
+        return isWaiting;
     }
 
     private <T extends JobMessage> T received(Class<T> expected) throws IOException {

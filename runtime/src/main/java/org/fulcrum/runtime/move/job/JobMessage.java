@@ -92,6 +92,14 @@ public sealed interface JobMessage {
     /** A signal of a stub. The answer is {@link Done} or {@link Elsewhere}. */
     record Signal(String jobId, int signal, boolean toGroup) implements JobMessage {}
 
+    /**
+     * Signals that have reached the old home's copy after its capture. The answer is {@link Done} or {@link Elsewhere}.
+     */
+    record MemberSignals(String jobId, List<MemberSignal> signals) implements JobMessage {}
+
+    /** A siginfo_t for one process. */
+    record MemberSignal(int pidInJob, byte[] info) {}
+
     /** Waits for the end of a job. The answer is {@link Ended} or {@link Elsewhere}. */
     record AwaitEnd(String jobId) implements JobMessage {}
 

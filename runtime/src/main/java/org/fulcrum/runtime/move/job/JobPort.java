@@ -39,6 +39,7 @@ record JobPort(JobContext context, Handovers handovers, MoveRecords records, Rel
                 link.send(new JobMessage.Report(report.moveId(), handovers.answer(report)));
             }
             case JobMessage.Signal signal -> link.send(stubs.signal(signal));
+            case JobMessage.MemberSignals late -> link.send(new LateSignals(context).deliver(late, records));
             case JobMessage.AwaitEnd await -> stubs.awaitEnd(link, await.jobId());
             case JobMessage.AwaitSurvivors await -> stubs.awaitSurvivors(link, await.jobId());
             case JobMessage.Connect connect -> relays.serve(link, connect.relayId());

@@ -31,11 +31,12 @@ import org.fulcrum.runtime.wire.Frames;
 final class JobPrecopy implements AutoCloseable {
     private final JobContext context;
     private final JobLink link;
-    private final Precopy precopy = new Precopy();
+    private final Precopy precopy;
     private final SharedCopies shared;
     private Optional<EarlyFamily> early = Optional.empty();
 
-    JobPrecopy(JobContext context, JobLink link) {
+    JobPrecopy(JobContext context, Job job, JobLink link) {
+        precopy = new Precopy(() -> context.home().members(job));
         this.context = context;
         this.link = link;
         shared = new SharedCopies(link);
@@ -60,9 +61,12 @@ final class JobPrecopy implements AutoCloseable {
                             () -> Preflight.stopBlocker(pid).map(Reason::text)));
         }
         List<SharedMemory> files;
-        try (JobExamination.Result found = examination.examineRunning(members)) {
+        JobExamination.Result found = examination.examineRunning(members);
+        try {
             files = shared.open(found, examination.agent());
             early = plan(found.inventory()).map(births -> EarlyFamily.of(births, processes.keySet()));
+        } finally {
+            examination.release(found);
         }
         if (early.isPresent()) {
             processes.keySet().retainAll(early.get().pids());

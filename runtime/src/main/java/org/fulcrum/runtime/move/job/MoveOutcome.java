@@ -62,6 +62,13 @@ record MoveOutcome(JobContext context, MoveRecords records, MoveRecord record, F
                 .drop(pump -> pump.isAtJob()
                         && pump.jobId().equals(record.job().id())
                         && pump.process().isAlive());
+        LateSignals signals = new LateSignals(context);
+        List<JobMessage.MemberSignal> late = signals.take(record, copy);
+        dropCopy();
+        signals.send(record, late);
+    }
+
+    private void dropCopy() throws IOException {
         List<ProcessId> processes = copy.processes();
         processes.forEach(process -> context.managed(process.pid()).ifPresent(context.processes()::removeEnded));
         if (record.hasStub()) {

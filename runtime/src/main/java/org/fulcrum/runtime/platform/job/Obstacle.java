@@ -3,19 +3,24 @@ package org.fulcrum.runtime.platform.job;
 import java.util.Locale;
 import org.fulcrum.runtime.api.Reason;
 
-/** The kinds of causes that keep a job from getting a new home. docs/job-moves.md explains the codes. */
+/** The kinds of blockers and warnings about the move of a job. docs/job-moves.md explains the codes. */
 public enum Obstacle {
     BUSY,
     CONFINED,
     DESCRIPTOR,
     FAMILY,
+    HOST_NAME,
+    KEYS,
     LOCAL_FILE,
     MAPPING,
+    MEMORY,
     OUTSIDER,
+    PID_FILE,
     PROCESS,
     REFUSED,
     SCRATCH,
     SLURM,
+    START_TIME,
     STREAM,
     TARGET;
 
