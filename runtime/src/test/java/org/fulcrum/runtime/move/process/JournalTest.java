@@ -10,6 +10,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.Release02State;
 import org.fulcrum.runtime.abi.Registers;
@@ -93,7 +94,7 @@ class JournalTest {
 
         Journal.Entry entry = new Journal(run).read(165);
 
-        assertEquals(List.of(165), entry.image().tids());
+        assertEquals(Set.of(165), entry.image().tids());
         assertNotEquals("n1", entry.node("n1"));
     }
 
