@@ -41,7 +41,8 @@ public final class ScriptedArchive implements Archive {
                 true,
                 "leaves a crowded node",
                 ClusterEvent.Result.DONE,
-                "moved from n1 to " + to);
+                "moved from n1 to " + to,
+                List.of());
     }
 
     /** Returns the death of a node, some seconds before {@link Samples#TAKEN_AT}. */
@@ -58,7 +59,8 @@ public final class ScriptedArchive implements Archive {
                 false,
                 "",
                 ClusterEvent.Result.LOST,
-                node + " went silent");
+                node + " went silent",
+                List.of());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.fulcrum.views;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 import org.fulcrum.views.kit.data.ClusterDetails;
@@ -67,7 +70,8 @@ public final class ScriptedJobs implements Jobs {
                         .toList(),
                 Samples.TAKEN_AT.minusSeconds(60),
                 Optional.empty(),
-                "");
+                "",
+                List.of());
     }
 
     /** Returns the index of a snapshot with some jobs, as a user with a role sees it. */
@@ -75,8 +79,19 @@ public final class ScriptedJobs implements Jobs {
         Map<String, HomeJobs> byHome = new HashMap<>();
         Stream.of(jobs)
                 .collect(Collectors.groupingBy(job -> job.key().home()))
-                .forEach((home, own) -> byHome.put(home, new HomeJobs(own, Map.of())));
+                .forEach((home, own) -> byHome.put(home, new HomeJobs(own, Map.of(), Optional.empty())));
         return new SnapshotIndex(snapshot, new ClusterDetails(byHome, new Access("vera", role), Map.of()));
+    }
+
+    /** Returns the index of a snapshot, after a node has reported that some jobs need it. */
+    public static SnapshotIndex neededBy(int jobs, String node, ClusterSnapshot snapshot) {
+        return new SnapshotIndex(snapshot, new ClusterDetails(Map.of(node, neededBy(jobs)), Access.UNKNOWN, Map.of()));
+    }
+
+    /** Returns the report of a node that some jobs need. */
+    public static HomeJobs neededBy(int jobs) {
+        List<NodeNeed> needs = Collections.nCopies(jobs, NodeNeed.moving("j-a"));
+        return new HomeJobs(List.of(), Map.of(), Optional.of(SwitchOffAnswer.of(needs)));
     }
 
     @Override

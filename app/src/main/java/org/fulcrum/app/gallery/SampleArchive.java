@@ -102,7 +102,8 @@ final class SampleArchive implements Archive {
                     automatic,
                     automatic ? "leaves a crowded node" : "",
                     refused ? ClusterEvent.Result.REFUSED : ClusterEvent.Result.DONE,
-                    refused ? "refused: the target has too little memory" : "moved: 96.0 MB, 412 ms, frozen 38 ms"));
+                    refused ? "refused: the target has too little memory" : "moved: 96.0 MB, 412 ms, frozen 38 ms",
+                    List.of()));
         }
         for (NodeLoss loss : now.losses()) {
             events.add(new ClusterEvent(
@@ -117,7 +118,8 @@ final class SampleArchive implements Archive {
                     false,
                     "",
                     ClusterEvent.Result.LOST,
-                    loss.node() + " died"));
+                    loss.node() + " died",
+                    List.of()));
             loss.programs()
                     .forEach(program -> events.add(new ClusterEvent(
                             at(loss.since()),
@@ -131,7 +133,8 @@ final class SampleArchive implements Archive {
                             false,
                             "",
                             ClusterEvent.Result.LOST,
-                            "lost with " + loss.node())));
+                            "lost with " + loss.node(),
+                            List.of())));
         }
         events.add(new ClusterEvent(
                 at(now.takenAt().minusSeconds(120)),
@@ -145,7 +148,8 @@ final class SampleArchive implements Archive {
                 false,
                 "new memory",
                 ClusterEvent.Result.DONE,
-                "drain ordered"));
+                "drain ordered",
+                List.of()));
         events.removeIf(event -> event.time().toInstant().isBefore(since));
         return CompletableFuture.completedFuture(new EventList(events, List.of(), false));
     }

@@ -1,6 +1,7 @@
 package org.fulcrum.app.gallery;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 
@@ -30,6 +33,7 @@ final class SampleJobs implements Jobs {
             "process %d: descriptor 5 is a TCP connection to 10.0.0.9:5432, which ends outside of the job";
 
     private final Map<String, List<JobSnapshot>> byHome = new HashMap<>();
+    private final Map<String, List<NodeNeed>> needsByNode = new HashMap<>();
     private final Map<String, Long> bytesById = new HashMap<>();
 
     SampleJobs(ClusterSnapshot snapshot) {
@@ -43,6 +47,18 @@ final class SampleJobs implements Jobs {
                         .filter(members -> own.size() >= PROCESSES_PER_JOB && members.size() > 2)
                         .map(members -> job(members, snapshot.takenAt()))
                         .toList()));
+        for (ProcessSnapshot process : snapshot.processes()) {
+            addNeed(process.key().home(), NodeNeed.Kind.JOB, process);
+            if (!process.node().equals(process.key().home())) {
+                addNeed(process.node(), NodeNeed.Kind.GUEST, process);
+            }
+        }
+    }
+
+    private void addNeed(String node, NodeNeed.Kind kind, ProcessSnapshot process) {
+        needsByNode
+                .computeIfAbsent(node, _ -> new ArrayList<>())
+                .add(NodeNeed.waiting(kind, process.key().toString()));
     }
 
     private JobSnapshot job(List<ProcessSnapshot> members, Instant now) {
@@ -67,12 +83,16 @@ final class SampleJobs implements Jobs {
                         .toList(),
                 now.minusMillis(first.aliveMillis()),
                 Optional.empty(),
-                variant == 1 ? SOCKET.formatted(pid) : "");
+                variant == 1 ? SOCKET.formatted(pid) : "",
+                List.of());
     }
 
     @Override
     public CompletableFuture<HomeJobs> ofNode(String node) {
-        return CompletableFuture.completedFuture(new HomeJobs(byHome.getOrDefault(node, List.of()), Map.of()));
+        return CompletableFuture.completedFuture(new HomeJobs(
+                byHome.getOrDefault(node, List.of()),
+                Map.of(),
+                Optional.of(SwitchOffAnswer.of(needsByNode.getOrDefault(node, List.of())))));
     }
 
     @Override
@@ -95,7 +115,8 @@ final class SampleJobs implements Jobs {
                                 : job.members().stream()
                                         .map(member -> SOCKET.formatted(member.pid()))
                                         .toList(),
-                        job.name().startsWith("sweep") && job.obstacle().isEmpty()))
+                        job.name().startsWith("sweep") && job.obstacle().isEmpty(),
+                        List.of()))
                 .toList();
         return CompletableFuture.completedFuture(
                 new SwitchOffPlan(steps, List.of(), List.of("process 812 of ada: tmux")));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -252,6 +253,9 @@ class SlurmHandoverTest {
             assertTrue((refused.text() + refused.errors()).contains("the Epilog " + epilog), refused.errors());
             assertTrue(lab.exec("n1", "fulcrum", "doctor").text().contains("the Epilog " + epilog));
 
+            Files.writeString(epilog, "#!/bin/sh\nfulcrum-slurm leaving && exit 0\n" + cleanup);
+            assertStays(job, "without its full path");
+
             Files.writeString(
                     epilog, "#!/bin/sh\n" + lab.stateDirectory() + "/bin/fulcrum-slurm leaving && exit 0\n" + cleanup);
             job.migrate("n2").requireSuccess();
@@ -260,6 +264,76 @@ class SlurmHandoverTest {
             Files.writeString(settings, before);
             run("scontrol reconfigure");
         }
+    }
+
+    private static void assertStays(BatchJob job, String cause) {
+        Lab.CommandResult refused = job.migrate("n2");
+        assertTrue(refused.errors().contains(cause), refused.text() + refused.errors());
+        assertEquals("RUNNING n1 0", job.field("State", "NodeList", "RestartCnt"));
+    }
+
+    /** Adds lines to slurm.conf until the result is closed. */
+    private Closeable configure(String... lines) throws IOException {
+        Path settings = lab.stateDirectory().resolve("slurm/slurm.conf");
+        String before = Files.readString(settings);
+        Files.writeString(settings, before + String.join("\n", lines) + "\n");
+        run("scontrol reconfigure");
+        return () -> {
+            Files.writeString(settings, before);
+            run("scontrol reconfigure");
+        };
+    }
+
+    @Test
+    void jobStaysWhileSlurmWouldRebootItsNode() throws IOException {
+        try (Closeable _ = configure("RebootProgram=/bin/true");
+                BatchJob job = new BatchJob(lab, "", SCRIPT)) {
+            run("scontrol reboot ASAP n1");
+            assertStays(job, "Slurm would reboot n1");
+
+            run("scontrol cancel_reboot n1");
+            job.migrate("n2").requireSuccess();
+            assertEndsOn("n2", job);
+        }
+    }
+
+    @Test
+    void drainGivesUpAfterTwoFailedHandoversUntilItIsOrderedAgain() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "", SCRIPT)) {
+            List.of("n2", "n3").forEach(node -> new NodeRuntime(lab, node).setFaultPoint("JOB_PREPARED", "error"));
+            run("fulcrum drain n1 --jobs");
+            awaitOutput("1", "n3", "fulcrum nodes --json | grep -c 'stays after 2 failed handovers'");
+            assertEquals("RUNNING n1 4", job.field("State", "NodeList", "RestartCnt"));
+
+            run("fulcrum drain n1 --jobs --wait");
+            assertEndsOn(job.field("NodeList"), job);
+        }
+    }
+
+    @Test
+    void plainDrainNamesTheJobThatStillNeedsTheNode() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "", "touch ready; exec sleep 600")) {
+            Lab.CommandResult drained = lab.exec("n3", TIMEOUT, "fulcrum", "drain", "n1", "--wait");
+
+            assertTrue(drained.requireSuccess().startsWith("n1 is drained"), drained::text);
+            assertTrue(drained.errors().contains("is Slurm job " + job.id()), drained::errors);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', true",
+        "'', #FULCRUM off, false",
+        "FULCRUM_PROXY=off, '', false",
+        "PYXIS_CONTAINER_IMAGE=debian, '', false",
+        "'', #SBATCH --container=/srv/bundle, false"
+    })
+    void proxyStaysOutOfContainersAndOfJobsThatDeclineIt(String variable, String line, boolean hasProxy) {
+        String id = run("printf '#!/bin/sh\\n" + line + "\\ntrue\\n' | env " + variable
+                + " sbatch --parsable --hold -o /dev/null");
+        String script = run("scontrol write batch_script " + id + " -; scancel " + id);
+
+        assertEquals(hasProxy, script.contains("fulcrum-slurm"), script);
     }
 
     @Test

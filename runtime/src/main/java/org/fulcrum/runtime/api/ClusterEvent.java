@@ -1,8 +1,11 @@
 package org.fulcrum.runtime.api;
 
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Something that happened in the cluster, as a node has stored it.
@@ -20,6 +23,7 @@ import java.util.Optional;
  * @param reason why the order was given; may be empty
  * @param result how the event ended
  * @param detail what happened, as one line for people
+ * @param warnings what a job that has moved may notice at its new home, if the reader may see this
  */
 public record ClusterEvent(
         OffsetDateTime time,
@@ -33,7 +37,18 @@ public record ClusterEvent(
         boolean automatic,
         String reason,
         Result result,
-        String detail) {
+        String detail,
+        List<String> warnings) {
+
+    /** Copies the warnings. The JSON of release 0.2 has none. */
+    public ClusterEvent {
+        warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
+    }
+
+    /** Returns {@link #detail}, followed by the warnings. */
+    public String detailWithWarnings() {
+        return detail + warnings.stream().map(text -> "; warning: " + text).collect(Collectors.joining());
+    }
 
     /** The kinds of events. */
     public enum Kind {

@@ -36,7 +36,7 @@ public final class EventExport {
             new Column("automatic", ClusterEvent::automatic),
             new Column("reason", ClusterEvent::reason),
             new Column("result", event -> event.result().word()),
-            new Column("detail", ClusterEvent::detail));
+            new Column("detail", ClusterEvent::detailWithWarnings));
 
     private EventExport() {}
 

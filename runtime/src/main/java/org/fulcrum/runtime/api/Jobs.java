@@ -14,6 +14,16 @@ public interface Jobs {
     /** Code of the warning that a job would still need its old home for a terminal or a pipe. */
     String STREAM_CODE = "job-stream";
 
+    /**
+     * Returns whether a finding warns of a difference that may change the result of a job. A stream is relayed, or
+     * freed on purpose. Warnings with other prefixes are about the cost of a move.
+     */
+    static boolean warnsOfDifference(Reason finding) {
+        return finding.severity() == Reason.Severity.WARNING
+                && finding.code().startsWith("job-")
+                && !finding.code().equals(STREAM_CODE);
+    }
+
     /** Returns the jobs of one node that the user may see. */
     CompletableFuture<HomeJobs> ofNode(String node);
 

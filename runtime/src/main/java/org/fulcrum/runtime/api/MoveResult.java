@@ -1,12 +1,27 @@
 package org.fulcrum.runtime.api;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** The outcome of a move. A failed move is also reported as a value, not as an exception. */
 public sealed interface MoveResult {
-    /** The process runs at the target. */
-    record Moved(MoveCost cost) implements MoveResult {}
+    /**
+     * The process or job runs at the target.
+     *
+     * @param warnings what a job may notice at its new home
+     */
+    record Moved(MoveCost cost, List<Reason> warnings) implements MoveResult {
+        /** Copies the warnings. The JSON of release 0.2 has none. */
+        public Moved {
+            warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
+        }
+
+        /** Creates a result without warnings. */
+        public Moved(MoveCost cost) {
+            this(cost, List.of());
+        }
+    }
 
     /** The move did not start because the order or preflight did not allow it. The process was not changed. */
     record Refused(List<Reason> reasons) implements MoveResult {
@@ -47,11 +62,20 @@ public sealed interface MoveResult {
             case Refused r ->
                 "refused: " + r.reasons().stream().map(Reason::text).collect(Collectors.joining("; "));
             case RolledBack r ->
-                "rolled back, the process continues on its old node: "
-                        + r.reason().text();
+                "rolled back, and continues on its old node: " + r.reason().text();
             case Lost l -> "lost: " + l.reason().text();
             case Ended e -> "ended before the move was complete";
         };
+    }
+
+    /** Returns what a job that has moved may notice at its new home. */
+    default List<Reason> warnings() {
+        return List.of();
+    }
+
+    /** Returns this result with warnings. A failed move has changed nothing, so it gets none. */
+    default MoveResult withWarnings(List<Reason> found) {
+        return this instanceof Moved moved ? new Moved(moved.cost(), found) : this;
     }
 
     /** Returns whether the process runs at the target. */

@@ -55,6 +55,9 @@ public final class JobSteering {
         /** Returns whether the release of a node can take the jobs of this node. */
         boolean canGoTo(String node);
 
+        /** Examines a job, and returns a warning that a move to a node may change its result. */
+        Optional<String> warning(String id, String node);
+
         /** Moves a job, and waits for the result. */
         MoveResult move(String id, String node, String reason) throws OperatorException;
     }
@@ -176,6 +179,16 @@ public final class JobSteering {
     }
 
     private void carryOut(Decision decision, ProcessView job) {
+        Optional<String> warning = jobs.warning(job.id(), decision.to());
+        if (warning.isPresent()) {
+            LOG.info(
+                    LogEvent.MOVE_DECIDED,
+                    "job {} stays, because only a person may accept this: {}",
+                    job.id(),
+                    warning.get());
+            inputs.estimates().addStayReason(job.id(), warning.get());
+            return;
+        }
         String why = Steering.describe(decision);
         LOG.info(
                 LogEvent.MOVE_DECIDED,

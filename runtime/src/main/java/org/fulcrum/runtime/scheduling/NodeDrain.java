@@ -24,7 +24,9 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeAvailability.Order;
 import org.fulcrum.runtime.api.NodeAvailability.State;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.DrainSteps;
 import org.fulcrum.runtime.core.balance.ProcessView;
@@ -54,6 +56,7 @@ public final class NodeDrain implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDrain.class);
     private static final long POLL_INTERVAL_MILLIS = 250;
     private static final int MAX_PLANNED = 64;
+    private static final int MAX_LINE_CHARS = 400;
     private static final long PLAN_LIFE_NANOS = 2_000_000_000;
 
     private final BalanceInputs inputs;
@@ -75,7 +78,7 @@ public final class NodeDrain implements AutoCloseable {
     private volatile NodeAvailability availability;
     private volatile Optional<JobDrainOrder> jobOrder;
     private volatile boolean drainStored;
-    private Supplier<List<String>> jobNeeds = List::of;
+    private Supplier<List<NodeNeed>> jobNeeds = List::of;
     private boolean stopping;
     private long plannedNanos;
 
@@ -139,8 +142,8 @@ public final class NodeDrain implements AutoCloseable {
         return jobOrder;
     }
 
-    /** Sets the source of the jobs that still need this node, one line each. The source must not block. */
-    public synchronized void setJobNeeds(Supplier<List<String>> needs) {
+    /** Sets the source of the jobs that still need this node. The source must not block. */
+    public synchronized void setJobNeeds(Supplier<List<NodeNeed>> needs) {
         jobNeeds = needs;
     }
 
@@ -284,8 +287,11 @@ public final class NodeDrain implements AutoCloseable {
         attempts.keySet().retainAll(Set.copyOf(programs));
         failedTargets.keySet().removeIf(id -> !attempts.containsKey(NodeViews.processKey(id)));
         startMoves(programs);
-        List<String> jobs = jobOrder.isPresent() ? jobNeeds.get() : List.of();
-        List<String> stuck = Stream.concat(programs.stream().flatMap(this::failure), jobs.stream())
+        List<NodeNeed> jobs = jobOrder.isPresent() ? jobNeeds.get() : List.of();
+        Stream<String> stuckJobs = jobs.stream()
+                .filter(need -> !need.underWay())
+                .map(need -> PlainText.shortened(need.describe(), MAX_LINE_CHARS));
+        List<String> stuck = Stream.concat(programs.stream().flatMap(this::failure), stuckJobs)
                 .limit(NodeAvailability.MAX_STUCK)
                 .toList();
         int left = arriving + programs.size() + jobs.size();

@@ -36,6 +36,16 @@ public final class SlurmController {
                         ProcFs.text((int) process.pid(), "comm").orElse("").matches("slurmd(-wlm)?\\s"));
     }
 
+    /**
+     * Returns whether a step of any Slurm job runs on this machine. Needs neither the controller nor the node's name.
+     */
+    public static boolean hasLocalStep() {
+        return ProcessHandle.allProcesses()
+                .map(process -> (int) process.pid())
+                .filter(pid -> ProcFs.text(pid, "comm").orElse("").startsWith("slurmstepd"))
+                .anyMatch(pid -> ProcFs.text(pid, "cmdline").orElse("").startsWith("slurmstepd: ["));
+    }
+
     /** Returns the name that Slurm has for a node of Fulcrum: the part before the first dot. */
     public static String slurmName(String node) {
         return node.split("\\.", 2)[0];
@@ -53,6 +63,13 @@ public final class SlurmController {
                 .lines()
                 .filter(line -> line.startsWith("NodeName="))
                 .map(SlurmNode::parse)
+                .toList();
+    }
+
+    /** Returns one line of settings per partition. */
+    static List<String> partitions() throws IOException {
+        return run("scontrol", "--all", "--oneliner", "show", "partition")
+                .lines()
                 .toList();
     }
 

@@ -33,6 +33,8 @@ public record SlurmNode(
     private static final Set<String> CLOSED = Set.of("DRAIN", "DOWN", "FAIL", "MAINTENANCE", "MAINT");
     private static final Set<String> UNUSABLE =
             Set.of("NOT_RESPONDING", "POWERED_DOWN", "POWERING_DOWN", "FUTURE", "UNKNOWN");
+    private static final Set<String> REBOOT = Set.of("REBOOT", "REBOOT_REQUESTED", "REBOOT_ISSUED");
+    private static final Set<String> POWER_DOWN = Set.of("POWER_DOWN", "POWERING_DOWN");
     private static final Pattern REASON = Pattern.compile(" Reason=(.*?)( \\[\\S+@\\S+]|$)");
 
     /** Reads a line of {@code scontrol --oneliner show node}. */
@@ -78,10 +80,22 @@ public record SlurmNode(
         return states.contains("DRAIN");
     }
 
+    /** Returns whether Slurm will reboot the machine as soon as the node has no allocation. */
+    public boolean awaitsReboot() {
+        return states.stream().anyMatch(REBOOT::contains);
+    }
+
+    /** Returns whether Slurm will switch the machine off as soon as the node has no allocation. */
+    public boolean awaitsPowerDown() {
+        return states.stream().anyMatch(POWER_DOWN::contains);
+    }
+
     /** Returns whether a job from another node could start on this node now. */
     public boolean fits(SlurmJob job, SlurmNode from) {
         return !isClosed()
                 && !isExclusive
+                && !awaitsReboot()
+                && !awaitsPowerDown()
                 && states.stream().noneMatch(UNUSABLE::contains)
                 && partitions.contains(job.partition())
                 && job.features().stream().filter(from.features::contains).allMatch(features::contains)

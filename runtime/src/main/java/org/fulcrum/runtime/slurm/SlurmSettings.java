@@ -1,25 +1,21 @@
 package org.fulcrum.runtime.slurm;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The settings of a Slurm cluster, as {@code scontrol show config} prints them. */
 public record SlurmSettings(Map<String, String> values) {
-    /** The name of the proxy. A script that contains this word takes care of jobs that are leaving. */
-    private static final String PROGRAM = "fulcrum-slurm";
-
-    private static final int MAX_SCRIPT_BYTES = 1 << 20;
-
     /** A setting that is wrong for Fulcrum, and how to correct it. */
     public record Problem(String text, String fix) {
         /** Returns both parts as one line. */
@@ -57,8 +53,8 @@ public record SlurmSettings(Map<String, String> values) {
         return get("JobFileAppend").matches("(?i)1|yes|true");
     }
 
-    /** Returns the settings with which a requeue would harm the processes of a job on this node. */
-    public List<Problem> handoverObstacles() {
+    /** Returns the settings with which a requeue would harm the processes of a job on a node. Runs on that node. */
+    public List<Problem> handoverObstacles(String node) {
         List<Problem> problems = new ArrayList<>();
         if (!get("ProctrackType").equals("proctrack/cgroup")) {
             problems.add(new Problem(
@@ -71,12 +67,7 @@ public record SlurmSettings(Map<String, String> values) {
                         "with " + key + "=" + get(key) + ", a requeue removes the private directories of a job",
                         "remove this setting, or move processes one by one")));
         for (String key : List.of("Epilog", "TaskEpilog")) {
-            scripts(key)
-                    .filter(script -> !mentionsProxy(script))
-                    .forEach(script -> problems.add(new Problem(
-                            "the " + key + " " + script
-                                    + " runs while a job is leaving, and may remove its processes or files",
-                            "write `fulcrum-slurm leaving && exit 0` in front of such commands")));
+            all(key).forEach(name -> problems.addAll(epilogProblems(key, name, node)));
         }
         return problems;
     }
@@ -90,31 +81,91 @@ public record SlurmSettings(Map<String, String> values) {
                 .toList();
     }
 
-    /** Returns whether the Prolog waits until guests have made room. */
-    public boolean hasProlog() {
-        return scripts("Prolog").anyMatch(SlurmSettings::mentionsProxy);
-    }
-
-    /** Slurm allows a pattern in the last part of the path. */
-    private Stream<Path> scripts(String key) {
-        List<Path> scripts = new ArrayList<>();
-        for (String value : all(key)) {
-            Path pattern = Path.of(value);
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(
-                    pattern.resolveSibling(".").normalize(), String.valueOf(pattern.getFileName()))) {
-                files.forEach(scripts::add);
-            } catch (IOException | IllegalArgumentException unreadable) {
-                scripts.add(pattern);
+    private List<Problem> epilogProblems(String key, String name, String node) {
+        List<Path> scripts = scripts(name, node);
+        if (scripts.isEmpty() && !name.startsWith("/")) {
+            return List.of(new Problem(
+                    "the " + key + " " + name
+                            + " is neither beside slurm.conf nor in slurmd's conf-cache, so it cannot be checked",
+                    "give its full path in slurm.conf"));
+        }
+        List<Problem> problems = new ArrayList<>();
+        for (Path script : scripts) {
+            try {
+                EpilogScript.read(script)
+                        .flaw()
+                        .ifPresent(flaw -> problems.add(new Problem(
+                                "the " + key + " " + script + " " + flaw
+                                        + ", so it may remove the processes or files of a job that is leaving",
+                                "write `/usr/bin/fulcrum-slurm leaving && exit 0` in front of such commands")));
+            } catch (IOException | InvalidPathException unreadable) {
+                problems.add(new Problem(
+                        "the " + key + " " + script + " cannot be read, so it cannot be checked",
+                        "let the runtime of this node read the file"));
             }
         }
-        return scripts.stream().sorted();
+        return problems;
+    }
+
+    /** Returns whether the Prolog of a node waits until guests have made room. */
+    public boolean hasProlog(String node) {
+        return all("Prolog").stream()
+                .flatMap(name -> scripts(name, node).stream())
+                .anyMatch(SlurmSettings::mentionsProxy);
     }
 
     private static boolean mentionsProxy(Path script) {
-        try (InputStream in = Files.newInputStream(script)) {
-            return new String(in.readNBytes(MAX_SCRIPT_BYTES), StandardCharsets.ISO_8859_1).contains(PROGRAM);
+        try {
+            return EpilogScript.read(script).mentionsProxy();
         } catch (IOException unreadable) {
             return false;
         }
+    }
+
+    /** Returns the directory in which the slurmd of a node stores its jobs. */
+    public Path spoolDirectory(String node) {
+        return Path.of(
+                get("SlurmdSpoolDir").replaceAll("%[nh]", Matcher.quoteReplacement(SlurmController.slurmName(node))));
+    }
+
+    /** Returns the files that a name in slurm.conf may stand for. A relative name stands only for existing files. */
+    private List<Path> scripts(String name, String node) {
+        if (name.startsWith("/")) {
+            return matches(Path.of(name));
+        }
+        return configDirectories(node)
+                .flatMap(directory -> matches(directory.resolve(name)).stream())
+                .filter(Files::exists)
+                .distinct()
+                .toList();
+    }
+
+    /** The controller reports the place of its own slurm.conf. A configless slurmd has a copy in its conf-cache. */
+    private Stream<Path> configDirectories(String node) {
+        return Stream.concat(
+                        Stream.of(
+                                        get("SLURM_CONF"),
+                                        Objects.requireNonNullElse(
+                                                System.getenv("SLURM_CONF"), "/etc/slurm/slurm.conf"))
+                                .map(file -> Path.of(file).resolveSibling("")),
+                        Stream.of(spoolDirectory(node).resolve("conf-cache"), Path.of("/run/slurm/conf")))
+                .filter(Path::isAbsolute);
+    }
+
+    /**
+     * Expands a pattern in the last part of a path. Returns the path itself if it is no pattern, or cannot be expanded.
+     */
+    private static List<Path> matches(Path pattern) {
+        String name = String.valueOf(pattern.getFileName());
+        if (!name.matches(".*[*?\\[].*")) {
+            return List.of(pattern);
+        }
+        List<Path> scripts = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(pattern.resolveSibling(""), name)) {
+            files.forEach(scripts::add);
+        } catch (IOException | IllegalArgumentException unreadable) {
+            return List.of(pattern);
+        }
+        return scripts.stream().sorted().toList();
     }
 }

@@ -28,7 +28,8 @@ class EventExportTest {
                 false,
                 "",
                 ClusterEvent.Result.DONE,
-                "moved"));
+                "moved",
+                List.of()));
     }
 
     @Test

@@ -28,6 +28,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.Parameters;
@@ -326,5 +327,21 @@ class NodeDrainTest {
                 () -> newDrain()
                         .changeAvailability(Order.DRAIN, "x".repeat(NodeAvailability.MAX_REASON_CHARS + 1), "root@n1"));
         assertEquals("bad-request", refused.code());
+    }
+
+    @Test
+    void jobsThatAreUnderWayCountButAreNotStuck() throws Exception {
+        addReport("n1", NodeAvailability.OPEN);
+        NodeDrain drain = newDrain();
+        drain.setJobNeeds(() -> List.of(
+                NodeNeed.waiting(NodeNeed.Kind.JOB, "j-a"),
+                NodeNeed.moving("j-b"),
+                new NodeNeed(NodeNeed.Kind.JOB, "j-c", "uses a GPU")));
+        drain.changeAvailability(Order.DRAIN, "", "root@n1", Optional.of(new JobDrainOrder(false, Optional.empty())));
+
+        drain.check();
+
+        assertEquals(3, drain.availability().remaining());
+        assertEquals(List.of("job j-c: uses a GPU"), drain.availability().stuck());
     }
 }

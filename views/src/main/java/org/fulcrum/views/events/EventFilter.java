@@ -31,7 +31,7 @@ record EventFilter(String text, Optional<ClusterEvent.Kind> kind, Instant since)
                                 EventText.askedBy(event),
                                 EventText.reason(event),
                                 event.result().word(),
-                                event.detail()))
+                                event.detailWithWarnings()))
                 .toList();
     }
 }

@@ -39,7 +39,7 @@ public final class EventText {
 
     /** Returns what happened, without repeating the result. */
     static String detail(ClusterEvent event) {
-        return NodeWords.cause(event.detail());
+        return NodeWords.cause(event.detailWithWarnings());
     }
 
     /** Returns the person or the node that gave the order; empty if nobody did. */
@@ -59,7 +59,7 @@ public final class EventText {
         if (event.kind() == ClusterEvent.Kind.MOVE) {
             what = node(event)
                     + (event.result() == ClusterEvent.Result.DONE
-                            ? ""
+                            ? (event.warnings().isEmpty() ? "" : " with a warning")
                             : " " + event.result().word());
         } else if (event.kind() == ClusterEvent.Kind.LOSS) {
             what = "lost";
@@ -90,7 +90,7 @@ public final class EventText {
     /** Returns how a table marks an event. */
     public static RowMark mark(ClusterEvent event) {
         return switch (event.result()) {
-            case DONE -> RowMark.NONE;
+            case DONE -> event.warnings().isEmpty() ? RowMark.NONE : RowMark.WARNING;
             case REFUSED, FAILED -> RowMark.WARNING;
             case LOST -> RowMark.LOST;
         };

@@ -53,6 +53,7 @@ public final class JobPage extends ModalLayer {
     private final Label state = Controls.label("job-state");
     private final Label facts = Controls.paragraph("job-facts", "caption");
     private final Label obstacle = Controls.paragraph("job-obstacle", "screen-warning");
+    private final Label warnings = Controls.paragraph("job-warnings", "screen-warning");
     private final Label noMoves = Controls.label("placeholder-text");
     private final SteadyTable<MemberRow> members = new SteadyTable<>("job-processes", _ -> RowMark.NONE);
     private final SteadyTable<ClusterEvent> moves = new SteadyTable<>("job-moves", EventText::mark);
@@ -115,7 +116,8 @@ public final class JobPage extends ModalLayer {
                 event -> isOfWholeJob(event)
                         ? "the job"
                         : event.process().map(Object::toString).orElse(""));
-        moves.addWideColumn("Move", 260, event -> NodeWords.of(event.detail().replaceFirst("^job \\S+ ", "")));
+        moves.addWideColumn(
+                "Move", 260, event -> NodeWords.of(event.detailWithWarnings().replaceFirst("^job \\S+ ", "")));
         moves.addColumn("Asked by", 110, event -> PlainText.of(event.askedBy()));
         for (SteadyTable<?> table : List.of(members, moves)) {
             table.setMinHeight(0);
@@ -125,7 +127,7 @@ public final class JobPage extends ModalLayer {
 
         state.setId("job-state");
         state.setMinWidth(USE_PREF_SIZE);
-        Controls.collapseWhenHidden(obstacle);
+        Controls.collapseWhenHidden(obstacle, warnings);
         page.setId("job-page");
         page.getStyleClass().add("job-page");
         page.setMaxWidth(WIDTH);
@@ -137,6 +139,7 @@ public final class JobPage extends ModalLayer {
                         Controls.row(title, Controls.space(), state),
                         facts,
                         obstacle,
+                        warnings,
                         Controls.label("section-title", "Processes"),
                         members,
                         Controls.label("section-title", "Moves"),
@@ -190,6 +193,8 @@ public final class JobPage extends ModalLayer {
                         PlainText.of(report.command())));
         obstacle.setText("Cannot get a new home: " + NodeWords.of(report.obstacle()));
         obstacle.setVisible(!report.obstacle().isEmpty() && !job.hasEnded());
+        warnings.setText("A move may change its result: " + String.join("; ", NodeWords.condensed(report.warnings())));
+        warnings.setVisible(!report.warnings().isEmpty() && !job.hasEnded());
         refusal.setText(cause.map(text -> "An order " + text).orElse(""));
         newHome.setDisable(job.hasEnded() || !isListed || cause.isPresent());
         signal.setDisable(newHome.isDisable());

@@ -27,7 +27,9 @@ public final class MaintenanceModel extends PlanModel {
         PLANNING,
         /** Something still needs the node. */
         EMPTYING,
-        /** Nothing needs the node, except what the user has chosen to leave. */
+        /** Only what the user has chosen to leave still needs the node. */
+        ONLY_LEFT,
+        /** The node reports that nothing needs it. */
         READY,
         /** The node is not in the cluster, or gives no answer. */
         OFF
@@ -91,7 +93,10 @@ public final class MaintenanceModel extends PlanModel {
         if (!state.get().ordered()) {
             return Stage.PLANNING;
         }
-        return progress().remaining() == 0 ? Stage.READY : Stage.EMPTYING;
+        if (state.get().needs().isEmpty()) {
+            return Stage.READY;
+        }
+        return progress().remaining() == 0 ? Stage.ONLY_LEFT : Stage.EMPTYING;
     }
 
     void stateReceived(SwitchOffState latest) {

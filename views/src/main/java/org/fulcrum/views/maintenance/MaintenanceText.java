@@ -36,11 +36,10 @@ final class MaintenanceText {
                                 Formats.count(model.progress().remaining()),
                                 Formats.count(model.progress().total()),
                                 node);
-            case READY ->
-                rows.isEmpty()
-                        ? "No job needs " + node + " any more."
-                        : Formats.quantity(rows.size(), "job or process", "jobs and processes")
-                                + " that you leave will notice the switch-off, and may die.";
+            case ONLY_LEFT ->
+                Formats.quantity(rows.size(), "job or process", "jobs and processes")
+                        + " that you leave will notice the switch-off, and may die.";
+            case READY -> "No job needs " + node + " any more.";
             case OFF -> node + " is not in the cluster now. When it is back, you can open it again here.";
         };
     }
@@ -73,12 +72,10 @@ final class MaintenanceText {
                         Formats.age(Math.round(Math.max(1_000, (leaving.isEmpty() ? 0 : millis) + guestMillis))));
     }
 
-    /** Returns the number of obstacles that the user has not dealt with. */
+    /** Returns the number of obstacles that the user has not freed. A job that the user leaves still needs the node. */
     static long openObstacles(MaintenanceModel model, List<NeedRow> rows) {
         return rows.stream()
-                .filter(row -> row.isObstacle()
-                        && !model.has(row.subject(), MaintenanceModel.Choice.LEAVE)
-                        && !model.has(row.subject(), MaintenanceModel.Choice.FREE))
+                .filter(row -> row.isObstacle() && !model.has(row.subject(), MaintenanceModel.Choice.FREE))
                 .count();
     }
 
@@ -95,6 +92,7 @@ final class MaintenanceText {
                                 ? "Afterwards " + node + " will not be needed"
                                 : node + " will still be needed: " + count;
             case EMPTYING -> node + " is still needed" + (obstacles == 0 ? "" : ": " + count);
+            case ONLY_LEFT -> node + " is not safe to switch off";
             case READY -> node + " can be switched off";
         };
     }

@@ -8,6 +8,7 @@ import javafx.scene.control.ComboBox;
 import javafx.scene.control.Label;
 import javafx.scene.control.TextField;
 import javafx.scene.control.TextFormatter;
+import javafx.scene.control.Tooltip;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -15,6 +16,7 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.kit.AvailabilityBadge;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.SwitchOffLabel;
+import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.plan.PlanView;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
@@ -35,6 +37,7 @@ public final class MaintenanceView extends PlanView {
     private final MaintenanceModel model;
     private final AvailabilityBadge badge = new AvailabilityBadge();
     private final SwitchOffLabel verdict = new SwitchOffLabel("maintenance-verdict");
+    private final Tooltip allWarnings = Controls.tooltip("");
     private final NeedList needs;
     private final TextField reason = new TextField();
     private final ComboBox<Deadline> deadline = new ComboBox<>();
@@ -48,6 +51,7 @@ public final class MaintenanceView extends PlanView {
         this.model = model;
         needs = new NeedList(model, controller);
         prepareOptions();
+        note.setTooltip(allWarnings);
         confirm.setText("Empty the node");
         confirm.setOnAction(event ->
                 controller.confirm(reason.getText(), deadline.getValue().time()));
@@ -100,6 +104,7 @@ public final class MaintenanceView extends PlanView {
                 MaintenanceText.headline(model, node, rows),
                 MaintenanceText.warnings(model.warnings()),
                 stage == MaintenanceModel.Stage.EMPTYING);
+        allWarnings.setText(String.join("\n", NodeWords.condensed(model.warnings())));
         needs.show(rows);
         needs.setVisible(!rows.isEmpty());
         options.setVisible(isPlanning);

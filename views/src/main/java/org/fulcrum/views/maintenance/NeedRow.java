@@ -2,6 +2,7 @@ package org.fulcrum.views.maintenance;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -41,7 +42,10 @@ record NeedRow(
         String text = step.to().isEmpty()
                 ? "cannot move: " + String.join("; ", NodeWords.condensed(step.obstacles()))
                 : "goes to " + step.to()
-                        + (step.usesStream() ? ", but still needs this node for a terminal or pipe" : "");
+                        + (step.usesStream() ? ", but still needs this node for a terminal or pipe" : "")
+                        + step.warnings().stream()
+                                .map(warning -> "; warning: " + NodeWords.of(warning))
+                                .collect(Collectors.joining());
         Optional<JobEntry> job = cluster.jobs().job(step.id());
         return new NeedRow(
                 step.id(),
@@ -84,10 +88,7 @@ record NeedRow(
         Optional<ProcessSnapshot> figures = job.map(JobEntry::total).or(() -> key.flatMap(cluster.snapshot()::process));
         Optional<String> move = figures.filter(_ -> need.kind() != NodeNeed.Kind.STREAM)
                 .flatMap(program -> MoveProgress.of(program.key(), cluster.snapshot()));
-        boolean isOnItsWay = move.isPresent()
-                || need.subject().isEmpty()
-                || need.text().equals(NodeNeed.WAITING)
-                || need.text().equals(NodeNeed.MOVING);
+        boolean isOnItsWay = move.isPresent() || need.underWay();
         String name = job.map(NeedRow::name)
                 .or(() -> figures.map(
                         program -> Formats.program(program.command(), COMMAND_CHARACTERS) + "  " + program.key()))

@@ -11,7 +11,6 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
 import org.fulcrum.views.kit.data.LocalSite;
-import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.ProgramEntry;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 
@@ -82,9 +81,8 @@ record NodeStatus(SnapshotIndex cluster, String name) {
                     availability.isOpen()
                             ? name + " takes programs."
                             : name + " is " + Formats.order(availability, zone) + ".");
-            if (!NodeWords.failures(availability).isEmpty()) {
-                sentences.add(Formats.quantity(NodeWords.failures(availability).size(), "program")
-                        + " could not leave so far.");
+            if (!availability.stuck().isEmpty()) {
+                sentences.add(Formats.quantity(availability.stuck().size(), "program") + " could not leave so far.");
             }
             if (!takesOrders()) {
                 sentences.add("Only site " + PlainText.of(node.site()) + " can drain or cordon it.");

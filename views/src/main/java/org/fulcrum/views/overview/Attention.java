@@ -127,7 +127,7 @@ final class Attention {
                 .forEach(node -> all.put(idOf(Kind.MEMORY, node.name()), () -> memory(cluster, node)));
         nodes.stream()
                 .filter(node -> node.availability().state() == NodeAvailability.State.DRAINING
-                        && !NodeWords.failures(node.availability()).isEmpty())
+                        && !node.availability().stuck().isEmpty())
                 .forEach(node -> all.put(idOf(Kind.DRAIN, node.name()), () -> stuckDrain(node)));
         nodes.stream()
                 .filter(node -> node.availability().state() == NodeAvailability.State.DRAINED)
@@ -252,8 +252,7 @@ final class Attention {
 
     private Row stuckDrain(NodeSnapshot node) {
         String reason = PlainText.shortened(
-                NodeWords.of(NodeWords.failures(node.availability()).getFirst().replace("refused: ", "")),
-                REASON_CHARACTERS);
+                NodeWords.of(node.availability().stuck().getFirst().replace("refused: ", "")), REASON_CHARACTERS);
         return new Row(
                 Kind.DRAIN,
                 node.name(),

@@ -15,6 +15,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.ScriptedOperator;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Notice;
@@ -63,11 +64,11 @@ class DrainControllerTest {
     @Test
     void aDrainedNodeIsSafeToSwitchOffOnlyWhenNoProgramNeedsTheNode() {
         NodeAvailability drained = NodeAvailability.of(NodeAvailability.State.DRAINED);
-        controller.apply(new SnapshotIndex(Samples.cluster(drained, Samples.process("n2", 9, "n3"))));
+        controller.apply(ScriptedJobs.neededBy(1, "n2", Samples.cluster(drained)));
         controller.drain("n2");
-        assertEquals("safe to switch off: no, 1 program elsewhere needs it", model.switchOffText());
+        assertEquals("safe to switch off: no, 1 job needs it", model.switchOffText());
         assertFalse(model.isSafeToSwitchOff());
-        controller.apply(new SnapshotIndex(Samples.cluster(drained)));
+        controller.apply(ScriptedJobs.neededBy(0, "n2", Samples.cluster(drained)));
         assertTrue(model.isSafeToSwitchOff());
     }
 

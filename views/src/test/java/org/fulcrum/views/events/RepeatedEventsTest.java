@@ -24,7 +24,8 @@ class RepeatedEventsTest {
                 false,
                 "",
                 result,
-                "n" + minutesAgo + " is full");
+                "n" + minutesAgo + " is full",
+                List.of());
     }
 
     @Test

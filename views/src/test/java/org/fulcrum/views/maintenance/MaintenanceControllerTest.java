@@ -47,10 +47,13 @@ class MaintenanceControllerTest {
         operator.jobs.answer(
                 "plan n1",
                 new SwitchOffPlan(
-                        List.of(new SwitchOffPlan.Step("j-1", "sim", "n2", 1, 1, List.of(), true)),
+                        List.of(new SwitchOffPlan.Step("j-1", "sim", "n2", 1, 1, List.of(), true, List.of())),
                         List.of(),
                         List.of()));
         operator.planRequests.getFirst().complete(new DrainPlan("n1", List.of(), List.of(), 0, 0));
+        assertEquals("n1 will still be needed: 1 obstacle", verdict());
+
+        controller.leave(model.rows().getFirst());
         assertEquals("n1 will still be needed: 1 obstacle", verdict());
 
         controller.free(model.rows().getFirst());
@@ -62,7 +65,7 @@ class MaintenanceControllerTest {
     }
 
     @Test
-    void jobThatIsLeftNoLongerKeepsTheNodeOn() {
+    void jobThatIsLeftKeepsTheNodeUnsafe() {
         open(true, STUCK);
         assertEquals(
                 "process 7: has a socket (and 1 more like this)",
@@ -71,7 +74,15 @@ class MaintenanceControllerTest {
 
         controller.leave(model.rows().getFirst());
 
-        assertEquals("n1 can be switched off", verdict());
+        assertEquals("n1 is not safe to switch off", verdict());
+        assertEquals(MaintenanceModel.Stage.ONLY_LEFT, model.stage());
+    }
+
+    @Test
+    void onlyTheNodeDecidesWhichNeedsAreObstacles() {
+        open(true, NodeNeed.moving("j-2"), new NodeNeed(NodeNeed.Kind.JOB, "", "Slurm still has an allocation"));
+
+        assertEquals("n1 is still needed: 1 obstacle", verdict());
     }
 
     @Test

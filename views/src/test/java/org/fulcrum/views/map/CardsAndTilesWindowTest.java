@@ -25,6 +25,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.map.cards.NodeCard;
 import org.fulcrum.views.map.model.Zoom;
 import org.junit.jupiter.api.Test;
@@ -73,10 +74,10 @@ class CardsAndTilesWindowTest extends MapWindow {
     @Test
     void aDrainedNodeIsGreenOnlyWhenNoProgramNeedsIt(FxRobot robot) throws TimeoutException {
         NodeAvailability drained = NodeAvailability.of(NodeAvailability.State.DRAINED);
-        show(Samples.cluster(drained, Samples.process("n2", 9, "n1")));
+        robot.interact(() -> controller.apply(ScriptedJobs.neededBy(1, "n2", Samples.cluster(drained))));
         until(() -> text(robot, CARD_N2).contains("safe to switch off: no"));
         assertFalse(hasPseudoClass(robot, CARD_N2 + " .standing-badge", "drained"));
-        show(Samples.cluster(drained));
+        robot.interact(() -> controller.apply(ScriptedJobs.neededBy(0, "n2", Samples.cluster(drained))));
         until(() -> hasPseudoClass(robot, CARD_N2 + " .standing-badge", "drained"));
     }
 

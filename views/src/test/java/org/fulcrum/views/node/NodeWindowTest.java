@@ -19,6 +19,7 @@ import org.fulcrum.views.ManualClock;
 import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedArchive;
+import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.data.HomePalette;
@@ -46,15 +47,18 @@ class NodeWindowTest {
         Scene scene = new Scene(view, 1024, 470);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);
-        view.show(Samples.twoSites(Samples.site("b", true, 0, 0), 1)
-                .processes(Samples.process("n1", 7, "n2"), Samples.process("n1", 8, "n2"))
-                .index());
+        view.show(ScriptedJobs.neededBy(
+                2,
+                "n1",
+                Samples.twoSites(Samples.site("b", true, 0, 0), 1)
+                        .processes(Samples.process("n1", 7, "n2"), Samples.process("n1", 8, "n2"))
+                        .build()));
     }
 
     @Test
     void theFirstNodeIsShownAndAnotherNodeCanBeFoundAndDrained(FxRobot robot) throws TimeoutException {
         assertEquals("n1", text(robot, "#node-title"));
-        assertEquals("safe to switch off: no, 2 programs elsewhere need it", text(robot, "#node-switch-off"));
+        assertEquals("safe to switch off: no, 2 jobs need it", text(robot, "#node-switch-off"));
         robot.clickOn("#node-filter").write("2").type(KeyCode.ENTER);
         until(() -> text(robot, "#node-program-count").equals("2 programs here (2 guests)"));
         robot.clickOn("8").clickOn("#node-move").clickOn("#node-screen-drain");

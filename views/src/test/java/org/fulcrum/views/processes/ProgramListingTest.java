@@ -1,7 +1,6 @@
 package org.fulcrum.views.processes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +13,6 @@ import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.kit.data.ProgramEntry;
 import org.fulcrum.views.kit.data.SnapshotIndex;
-import org.fulcrum.views.kit.data.SwitchOff;
 import org.junit.jupiter.api.Test;
 
 class ProgramListingTest {
@@ -79,7 +77,6 @@ class ProgramListingTest {
         assertEquals(
                 List.of("unreachable", "unreachable", "at home"),
                 listing.rows().list().stream().map(ProgramEntry::state).toList());
-        assertFalse(SwitchOff.isSafe(cluster, "n1"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.api.job;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param members the processes, the first process first; empty after the end
  * @param end how the job has ended; empty while it lives
  * @param obstacle why the job cannot get a new home; empty if nothing is known to prevent this
+ * @param warnings what the job may notice at a new home; empty from a node of release 0.2
  */
 public record JobSnapshot(
         JobKey key,
@@ -22,7 +24,8 @@ public record JobSnapshot(
         List<Member> members,
         Instant started,
         Optional<End> end,
-        String obstacle) {
+        String obstacle,
+        List<String> warnings) {
     /**
      * A process of a job.
      *
@@ -35,8 +38,9 @@ public record JobSnapshot(
     /** The end of a job. {@code text} is its status or the cause, such as {@code status 0}. */
     public record End(Instant time, String text) {}
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public JobSnapshot {
         members = List.copyOf(members);
+        warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
     }
 }

@@ -3,10 +3,12 @@ package org.fulcrum.runtime.api.job;
 /**
  * Something that would notice if the machine of a node was switched off.
  *
- * @param subject id of a job, or {@code NODE:PID}; empty for a guest that is still arriving
+ * @param subject id of a job, or {@code NODE:PID}; empty for a need of the whole node, and for a guest that is still
+ *     arriving
  * @param text why the node is needed
+ * @param underWay whether the need will end without help; a node of release 0.2 does not report this
  */
-public record NodeNeed(Kind kind, String subject, String text) {
+public record NodeNeed(Kind kind, String subject, String text, boolean underWay) {
     /** The kinds of needs. */
     public enum Kind {
         /** A job has its home on the node. */
@@ -19,24 +21,22 @@ public record NodeNeed(Kind kind, String subject, String text) {
         GUEST
     }
 
-    /** The text of a job or guest that no attempt to move has failed for. */
-    public static final String WAITING = "has not left yet";
-
-    /** The text of a job that is leaving. */
-    public static final String MOVING = "is moving";
-
-    /** The text of a drained node that Slurm has not drained yet. */
-    public static final String SLURM_OPEN = "Slurm may still start jobs on this node";
-
     /** The only need of a node that has just begun a drain of its jobs. */
-    public static final NodeNeed UNCHECKED = new NodeNeed(Kind.JOB, "", "the jobs have not been checked yet");
+    public static final NodeNeed UNCHECKED = new NodeNeed(Kind.JOB, "", "the jobs have not been checked yet", true);
 
-    /** Returns whether a result of {@link #describe} stands for a need that ends without help. */
-    public static boolean isUnderWay(String line) {
-        return line.endsWith(": " + WAITING)
-                || line.endsWith(": " + MOVING)
-                || line.equals(UNCHECKED.text)
-                || line.equals(SLURM_OPEN);
+    /** Creates a need that stays until somebody acts, or until the job ends. */
+    public NodeNeed(Kind kind, String subject, String text) {
+        this(kind, subject, text, false);
+    }
+
+    /** Returns the need of a job or guest that waits for its turn in a drain. */
+    public static NodeNeed waiting(Kind kind, String subject) {
+        return new NodeNeed(kind, subject, "has not left yet", true);
+    }
+
+    /** Returns the need of a job that is moving. */
+    public static NodeNeed moving(String jobId) {
+        return new NodeNeed(Kind.JOB, jobId, "is moving", true);
     }
 
     /** Returns the need as one line for people. */

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.api.job;
 
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The preview of a drain that gives all jobs of a node new homes.
@@ -17,6 +18,7 @@ public record SwitchOffPlan(List<Step> jobs, List<NodeNeed> needs, List<String> 
      * @param millis expected duration of the move
      * @param obstacles why the job would stay
      * @param usesStream whether the job would still need the node for a terminal or a pipe
+     * @param warnings what the job may notice at its new home
      */
     public record Step(
             String id,
@@ -25,5 +27,11 @@ public record SwitchOffPlan(List<Step> jobs, List<NodeNeed> needs, List<String> 
             long bytes,
             double millis,
             List<String> obstacles,
-            boolean usesStream) {}
+            boolean usesStream,
+            List<String> warnings) {
+        /** Copies the warnings. The JSON of release 0.2 has none. */
+        public Step {
+            warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
+        }
+    }
 }

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.cluster.codec;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveTiming;
@@ -56,6 +57,24 @@ final class MoveLayouts {
         MoveOrder order =
                 new MoveOrder(allowsCpuMismatch, version >= WITH_CAUSE ? WireParts.withCause(in, motive) : motive);
         return version >= WITH_TIMING ? order.withTiming(new MoveTiming(in.readLong(), in.readLong())) : order;
+    }
+
+    /** Version 2 appends the warnings about a job that has moved. */
+    static MessageLayout<ControlMessage.MoveEnded> moveEnded() {
+        return new MessageLayout<>(
+                1,
+                2,
+                m -> m.result().warnings().isEmpty() ? 1 : 2,
+                (out, m) -> {
+                    out.writeLong(m.id());
+                    WireParts.result(out, m.result());
+                    if (!m.result().warnings().isEmpty()) {
+                        WireParts.reasons(out, m.result().warnings());
+                    }
+                },
+                (in, version) -> new ControlMessage.MoveEnded(
+                        in.readLong(),
+                        WireParts.result(in).withWarnings(version >= 2 ? WireParts.reasons(in) : List.of())));
     }
 
     /** Version 2 appends the duration of the whole move. */

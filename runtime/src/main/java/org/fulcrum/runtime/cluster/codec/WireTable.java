@@ -31,7 +31,7 @@ final class WireTable {
         kryo.register(ControlMessage.ReserveQuestion.class, ReserveLayouts.question(), 14);
         kryo.register(ControlMessage.ExplainAnswer.class, MoveLayouts.explainAnswer(), 15);
         kryo.register(ControlMessage.MoveAccepted.class, moveAccepted(), 16);
-        kryo.register(ControlMessage.MoveEnded.class, moveEnded(), 17);
+        kryo.register(ControlMessage.MoveEnded.class, MoveLayouts.moveEnded(), 17);
         kryo.register(ControlMessage.ReserveAnswer.class, ReserveLayouts.answer(), 18);
         kryo.register(ControlMessage.ErrorAnswer.class, errorAnswer(), 19);
         kryo.register(ControlMessage.ReportRequest.class, reportRequest(), 20);
@@ -159,16 +159,6 @@ final class WireTable {
     private static MessageLayout<ControlMessage.MoveAccepted> moveAccepted() {
         return new MessageLayout<>(
                 1, (out, m) -> out.writeLong(m.id()), in -> new ControlMessage.MoveAccepted(in.readLong()));
-    }
-
-    private static MessageLayout<ControlMessage.MoveEnded> moveEnded() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    WireParts.result(out, m.result());
-                },
-                in -> new ControlMessage.MoveEnded(in.readLong(), WireParts.result(in)));
     }
 
     private static MessageLayout<ControlMessage.ErrorAnswer> errorAnswer() {

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.archive;
 
+import java.util.List;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.move.job.Job;
 
@@ -12,4 +13,5 @@ public record JobEvent(
         String askedBy,
         boolean automatic,
         String reason,
-        String detail) {}
+        String detail,
+        List<String> warnings) {}

@@ -96,6 +96,7 @@ final class OwnEvents {
                 : null;
         sink.accept(event(nowMillis, change.kind(), self, change.result(), "job " + job.label() + " " + change.detail())
                 .about(first, change.to())
+                .withWarnings(change.warnings())
                 .orderedBy(change.askedBy(), change.automatic(), change.reason()));
     }
 

@@ -3,6 +3,8 @@ package org.fulcrum.runtime.node.archive;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.PlainText;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param withdrawn true if the event with this id has turned out to be wrong
  * @param offsetSeconds offset from UTC on the node that recorded the event
  * @param program the program that the event is about
+ * @param warnings what a job that has moved may notice; release 0.2 omits this key
  */
 record StoredEvent(
         String id,
@@ -30,9 +33,11 @@ record StoredEvent(
         boolean automatic,
         String reason,
         ClusterEvent.Result result,
-        String detail) {
+        String detail,
+        List<String> warnings) {
 
     private static final int MAX_TEXT_CHARS = 400;
+    private static final int MAX_WARNINGS = 16;
 
     StoredEvent {
         PackedJson.requireFields(id, kind, node, result, ZoneOffset.ofTotalSeconds(offsetSeconds));
@@ -40,6 +45,10 @@ record StoredEvent(
         askedBy = PlainText.shortened(askedBy, MAX_TEXT_CHARS);
         reason = PlainText.shortened(reason, MAX_TEXT_CHARS);
         detail = PlainText.shortened(detail, MAX_TEXT_CHARS);
+        warnings = Objects.requireNonNullElse(warnings, List.<String>of()).stream()
+                .limit(MAX_WARNINGS)
+                .map(text -> PlainText.shortened(text, MAX_TEXT_CHARS))
+                .toList();
     }
 
     /** Returns an event that nobody has asked for. */
@@ -54,7 +63,8 @@ record StoredEvent(
                 .getRules()
                 .getOffset(Instant.ofEpochMilli(timeMillis))
                 .getTotalSeconds();
-        return new StoredEvent(id, false, timeMillis, offset, kind, node, "", null, "", false, "", result, detail);
+        return new StoredEvent(
+                id, false, timeMillis, offset, kind, node, "", null, "", false, "", result, detail, List.of());
     }
 
     StoredEvent about(@Nullable StoredProgram other, String target) {
@@ -71,12 +81,44 @@ record StoredEvent(
                 automatic,
                 reason,
                 result,
-                detail);
+                detail,
+                warnings);
     }
 
     StoredEvent orderedBy(String asker, boolean isNode, String why) {
         return new StoredEvent(
-                id, withdrawn, timeMillis, offsetSeconds, kind, node, to, program, asker, isNode, why, result, detail);
+                id,
+                withdrawn,
+                timeMillis,
+                offsetSeconds,
+                kind,
+                node,
+                to,
+                program,
+                asker,
+                isNode,
+                why,
+                result,
+                detail,
+                warnings);
+    }
+
+    StoredEvent withWarnings(List<String> texts) {
+        return new StoredEvent(
+                id,
+                withdrawn,
+                timeMillis,
+                offsetSeconds,
+                kind,
+                node,
+                to,
+                program,
+                askedBy,
+                automatic,
+                reason,
+                result,
+                detail,
+                texts);
     }
 
     StoredEvent asWithdrawal() {
@@ -93,20 +135,25 @@ record StoredEvent(
                 automatic,
                 reason,
                 result,
-                detail);
+                detail,
+                warnings);
     }
 
     /**
      * Returns the part that a reader may see. As in the audit log, only operators see who moved the programs of others.
+     * A warning can name files, which reveal as much as arguments.
      */
     Optional<StoredEvent> visibleTo(Visibility view) {
         StoredProgram subject = program;
         if (subject == null) {
             return Optional.of(this);
         }
-        boolean seesAsker = automatic || !reason.isEmpty() || view.reader().seesArgumentsOf(subject.uid());
+        boolean seesArguments = view.reader().seesArgumentsOf(subject.uid());
+        boolean seesAsker = automatic || !reason.isEmpty() || seesArguments;
         return subject.visibleTo(view)
-                .map(visible -> about(visible, to).orderedBy(seesAsker ? askedBy : "", automatic, reason));
+                .map(visible -> about(visible, to)
+                        .orderedBy(seesAsker ? askedBy : "", automatic, reason)
+                        .withWarnings(seesArguments ? warnings : List.of()));
     }
 
     ClusterEvent toEvent() {
@@ -123,6 +170,7 @@ record StoredEvent(
                 automatic,
                 reason,
                 result,
-                detail);
+                detail,
+                warnings);
     }
 }

@@ -48,7 +48,7 @@ record SlurmCheck(String node, Consumer<Diagnosis> results) {
                 !settings.get("TaskPlugin").contains("cgroup"),
                 "without task/cgroup, Fulcrum sees neither the processors nor the memory limit of a job",
                 "add task/cgroup to TaskPlugin, with ConstrainCores=yes and ConstrainRAMSpace=yes");
-        if (!settings.hasProlog()) {
+        if (!settings.hasProlog(node)) {
             results.accept(Level.NOTE.of(
                     CHECK, "a job may start while guests are still leaving", "let the Prolog run fulcrum-slurm"));
         }
@@ -56,7 +56,7 @@ record SlurmCheck(String node, Consumer<Diagnosis> results) {
             results.accept(Level.NOTE.of(CHECK, "jobs of Slurm cannot change their node", "to allow this, " + MANUAL));
             return;
         }
-        List<SlurmSettings.Problem> problems = new ArrayList<>(settings.handoverObstacles());
+        List<SlurmSettings.Problem> problems = new ArrayList<>(settings.handoverObstacles(node));
         if (!settings.appendsOutput()) {
             problems.add(new SlurmSettings.Problem(
                     "only jobs with --open-mode=append can change their node", "set JobFileAppend=1"));

@@ -5,10 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.balance.JobAutomation;
 import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.job.JobMoves;
@@ -16,6 +18,9 @@ import org.fulcrum.runtime.scheduling.JobSteering;
 
 /** The jobs of this node, as its balance sees them. */
 record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelease) implements JobSteering.Jobs {
+    private static final JobMoves.Options OPTIONS =
+            new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.LOAD);
+
     @Override
     public boolean canGoTo(String node) {
         return hasSameRelease.test(node);
@@ -34,17 +39,23 @@ record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelea
     }
 
     @Override
+    public Optional<String> warning(String id, String node) {
+        return running(id).stream()
+                .flatMap(job -> mover.transport().explain(job, Optional.of(node), OPTIONS).reasons().stream())
+                .filter(Jobs::warnsOfDifference)
+                .map(Reason::text)
+                .findFirst();
+    }
+
+    @Override
     public MoveResult move(String id, String node, String reason) throws OperatorException {
-        Optional<Job> job =
-                mover.registry().entry(id).filter(JobEntry::isRunning).map(JobEntry::job);
+        Optional<Job> job = running(id);
         return job.isEmpty()
                 ? new MoveResult.Ended()
-                : mover.move(new JobMover.Order(
-                        job.get(),
-                        node,
-                        new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.LOAD),
-                        self,
-                        JobMover.Origin.BALANCE,
-                        reason));
+                : mover.move(new JobMover.Order(job.get(), node, OPTIONS, self, JobMover.Origin.BALANCE, reason));
+    }
+
+    private Optional<Job> running(String id) {
+        return mover.registry().entry(id).filter(JobEntry::isRunning).map(JobEntry::job);
     }
 }

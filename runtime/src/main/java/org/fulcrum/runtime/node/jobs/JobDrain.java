@@ -146,7 +146,8 @@ final class JobDrain {
     private void move(JobMover.Order order) {
         String id = order.job().id();
         try {
-            MoveResult result = mover.move(order, warning -> storeWarning(id, warning));
+            MoveResult result = mover.move(order);
+            result.warnings().forEach(warning -> storeWarning(id, warning));
             if (!result.succeeded()) {
                 storeFailure(id, result.describe(), JobMover.isTemporary(result));
             }
@@ -162,8 +163,11 @@ final class JobDrain {
 
     /** A stream that still needs this node is a need and no warning, and {@code --nohup} frees streams on purpose. */
     private void storeWarning(String id, Reason warning) {
-        if (warnings.size() < MAX_WARNINGS && !warning.code().equals(Obstacle.STREAM.code())) {
-            warnings.add("job " + id + ": " + warning.text());
+        if (!warning.code().equals(Obstacle.STREAM.code())) {
+            warnings.add(
+                    warnings.size() < MAX_WARNINGS
+                            ? "job " + id + ": " + warning.text()
+                            : "more jobs have warnings; see `fulcrum events`");
         }
     }
 

@@ -10,6 +10,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.slurm.Requeues;
@@ -44,7 +45,7 @@ final class JobDrainLoop implements AutoCloseable {
     }
 
     void start() {
-        nodeDrain.setJobNeeds(() -> shortened(lines(needs)));
+        nodeDrain.setJobNeeds(() -> needs);
         thread.start();
     }
 
@@ -60,6 +61,7 @@ final class JobDrainLoop implements AutoCloseable {
         NodeAvailability availability = nodeDrain.changeAvailability(
                 NodeAvailability.Order.DRAIN, reason, caller.toString(), Optional.of(order));
         drain.reset();
+        check.requeues().forgetFailures();
         wakeUps.release();
         return availability;
     }
@@ -89,7 +91,7 @@ final class JobDrainLoop implements AutoCloseable {
                         order -> {
                             drain.startMoves(order, nodeDrain.availability().orderedBy());
                             check.callers().release(subject -> drain.isFreed(order, subject));
-                            needs = check.needs();
+                            needs = check.needs(true);
                         },
                         drain::forgetOrder);
     }
@@ -103,12 +105,16 @@ final class JobDrainLoop implements AutoCloseable {
     /** Returns the progress. Checks the node again unless a job is moving, so an empty list is never outdated. */
     JobDrainState state() {
         List<NodeNeed> latest = needs;
+        boolean isOrdered = nodeDrain.jobOrder().isPresent();
         long moveMillis = drain.longestMoveMillis();
         List<NodeNeed> all =
                 new ArrayList<>(check.guests(nodeDrain.availability().stuck()));
-        all.addAll(moveMillis > 0 && !latest.isEmpty() && !latest.equals(UNCHECKED) ? latest : check.needs());
-        return new JobDrainState(
-                self, nodeDrain.jobOrder().isPresent(), moveMillis, lines(all), shortened(drain.warnings()), all);
+        all.addAll(moveMillis > 0 && !latest.isEmpty() && !latest.equals(UNCHECKED) ? latest : check.needs(isOrdered));
+        return new JobDrainState(self, isOrdered, moveMillis, lines(all), shortened(drain.warnings()), all);
+    }
+
+    SwitchOffAnswer switchOffAnswer() {
+        return SwitchOffAnswer.of(state().needDetails());
     }
 
     JobDrainPlan plan(JobDrainOrder order) {

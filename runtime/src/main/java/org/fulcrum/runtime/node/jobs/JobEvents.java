@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.job.JobMoves;
@@ -53,10 +55,18 @@ public final class JobEvents {
             case "lost" -> ClusterEvent.Result.LOST;
             default -> ClusterEvent.Result.FAILED;
         };
+        List<String> warnings = end.warnings().stream().map(Reason::text).toList();
         long now = System.nanoTime();
         failedAtNanos.values().removeIf(at -> now - at > REPEAT_NANOS);
         if (result == ClusterEvent.Result.DONE) {
-            LOG.info(LogEvent.JOB_MOVED, "job {} {}", order.job().label(), end.text());
+            LOG.info(
+                    LogEvent.JOB_MOVED,
+                    "job {} {}",
+                    order.job().label(),
+                    end.text()
+                            + warnings.stream()
+                                    .map(text -> "; warning: " + text)
+                                    .collect(Collectors.joining()));
         } else if (order.origin() != JobMover.Origin.PERSON
                 && failedAtNanos.putIfAbsent(order.job().id() + " " + end.outcome(), now) != null) {
             return;
@@ -76,7 +86,8 @@ public final class JobEvents {
                 order.askedBy(),
                 order.origin() == JobMover.Origin.BALANCE,
                 order.reason(),
-                end.text()));
+                end.text(),
+                warnings));
     }
 
     synchronized void lost(Job job) {
@@ -90,14 +101,23 @@ public final class JobEvents {
                 "",
                 false,
                 "",
-                "died with its machine or its keeper"));
+                "died with its machine or its keeper",
+                List.of()));
     }
 
     void resolved(JobMoves.OpenMove move, boolean resumes, Caller caller) {
         String text = "was in doubt; the frozen copy is " + (resumes ? "resumed" : "discarded");
         LOG.warn(LogEvent.JOB_RESOLVED, "job {} {} by {}", move.job().id(), text, caller);
         archive.accept(new JobEvent(
-                move.job(), ClusterEvent.Kind.MOVE, ClusterEvent.Result.DONE, "", caller.toString(), false, "", text));
+                move.job(),
+                ClusterEvent.Kind.MOVE,
+                ClusterEvent.Result.DONE,
+                "",
+                caller.toString(),
+                false,
+                "",
+                text,
+                List.of()));
     }
 
     /** Returns the number of orders with this outcome since the start of the runtime. */

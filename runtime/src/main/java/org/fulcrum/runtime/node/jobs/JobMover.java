@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -53,7 +54,7 @@ record JobMover(
     }
 
     /** The end of an order. {@code outcome} is one of {@link JobEvents#OUTCOMES}. */
-    record EndedOrder(Order order, String target, String outcome, String text) {}
+    record EndedOrder(Order order, String target, String outcome, String text, List<Reason> warnings) {}
 
     /** The verdict for a target; the target is empty if there is none. */
     record Preview(String target, Verdict verdict) {}
@@ -88,37 +89,41 @@ record JobMover(
         return Reason.blocker(obstacle.code(), Failures.describe(obstacle));
     }
 
+    /** Moves a job. The result of a successful move has the warnings of the examination. */
     MoveResult move(Order order) throws OperatorException {
-        return move(order, _ -> {});
-    }
-
-    /** Also reports the warnings about a job that has moved. */
-    MoveResult move(Order order, Consumer<Reason> warnings) throws OperatorException {
         if (!registry.claim(order.job)) {
             return new MoveResult.Refused(List.of(
                     Reason.blocker("job-busy", "job " + order.job.id() + " is already moving; try again later")));
         }
         List<String> tried = new ArrayList<>();
         try {
-            MoveResult result = order.to.equals(BEST)
-                    ? moveToBest(order, tried, warnings)
-                    : transport.move(order.job, order.to, order.options, warnings);
+            MoveResult result = order.to.equals(BEST) ? moveToBest(order, tried) : moveTo(order.to, order);
             listener.accept(new EndedOrder(
-                    order, tried.isEmpty() ? order.to : tried.getLast(), JobEvents.outcome(result), result.describe()));
+                    order,
+                    tried.isEmpty() ? order.to : tried.getLast(),
+                    JobEvents.outcome(result),
+                    result.describe(),
+                    result.warnings()));
             return result;
         } catch (OperatorException failed) {
             listener.accept(new EndedOrder(
                     order,
                     tried.isEmpty() ? order.to : tried.getLast(),
                     failed.code().equals("in-doubt") ? "in_doubt" : "refused",
-                    Failures.describe(failed)));
+                    Failures.describe(failed),
+                    List.of()));
             throw failed;
         } finally {
             registry.release(order.job);
         }
     }
 
-    private MoveResult moveToBest(Order order, List<String> tried, Consumer<Reason> warnings) throws OperatorException {
+    private MoveResult moveTo(String node, Order order) throws OperatorException {
+        Set<Reason> warnings = new CopyOnWriteArraySet<>();
+        return transport.move(order.job, node, order.options, warnings::add).withWarnings(List.copyOf(warnings));
+    }
+
+    private MoveResult moveToBest(Order order, List<String> tried) throws OperatorException {
         JobSize size = JobSize.of(order.job, registry.members(order.job));
         Predicate<String> possible;
         try {
@@ -133,20 +138,23 @@ record JobMover(
                 break;
             }
             tried.add(target.get());
-            result = transport.move(order.job, target.get(), order.options, warnings);
+            result = moveTo(target.get(), order);
             if (!result.succeeded()) {
                 targets.cancel(order.job.id());
             }
-        } while (tried.size() < MAX_TARGETS && deservesNextTarget(result, tried.size()));
+        } while (tried.size() < MAX_TARGETS && deservesNextTarget(order.job, result, tried.size()));
         return result;
     }
 
-    /** A rollback for an unknown cause gets only one more target, because each attempt freezes the job. */
-    private static boolean deservesNextTarget(MoveResult result, int attempts) {
+    /**
+     * A rollback for an unknown cause gets only one more target, because each attempt freezes the job. The same holds
+     * for each rollback of a job of Slurm, which costs two requeues.
+     */
+    private static boolean deservesNextTarget(Job job, MoveResult result, int attempts) {
         return switch (result) {
             case MoveResult.Refused refused -> dependOnTarget(refused.reasons());
             case MoveResult.RolledBack back ->
-                attempts == 1 && !back.isCancelled() || dependOnTarget(List.of(back.reason()));
+                attempts == 1 && !back.isCancelled() || !job.isOfSlurm() && dependOnTarget(List.of(back.reason()));
             default -> false;
         };
     }

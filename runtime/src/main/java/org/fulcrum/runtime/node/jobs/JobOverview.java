@@ -15,6 +15,7 @@ import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.job.JobTransport;
 import org.fulcrum.runtime.move.process.ProcessStatus;
@@ -44,7 +45,8 @@ final class JobOverview {
         return ranks;
     }
 
-    HomeJobs of(Visibility view) {
+    /** Asks {@code switchOff} last, so that its answer is as new as possible. */
+    HomeJobs of(Visibility view, Supplier<SwitchOffAnswer> switchOff) {
         List<ProcessStatus> atHome = listing.managed().get().stream()
                 .filter(process -> process.residency() == Residency.AT_HOME)
                 .toList();
@@ -68,7 +70,7 @@ final class JobOverview {
                 byPid.put(process.key().pid(), text);
             }
         }
-        return new HomeJobs(jobs, byPid);
+        return new HomeJobs(jobs, byPid, Optional.of(switchOff.get()));
     }
 
     private Map<String, Supplier<List<Reason>>> examinations(List<ProcessStatus> atHome) {
@@ -109,6 +111,7 @@ final class JobOverview {
                                 Instant.parse(time), row.status() == null ? row.detail() : "status " + row.status())),
                 row.state().equals(JobRow.IN_DOUBT)
                         ? "its move is in doubt: " + row.detail()
-                        : obstacle(row.id(), row.uid(), view));
+                        : obstacle(row.id(), row.uid(), view),
+                view.reader().seesArgumentsOf(row.uid()) ? obstacles.warningsOf(row.id()) : List.of());
     }
 }

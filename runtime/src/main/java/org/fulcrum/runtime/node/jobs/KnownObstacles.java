@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.move.rules.Finding;
@@ -24,7 +25,7 @@ final class KnownObstacles {
     /** Codes of blockers that end within moments. */
     private static final Set<String> PASSING = Set.of("job-busy", "not-now", "ended", Finding.TRACED.code());
 
-    private record Result(String text, long atNanos) {}
+    private record Result(String text, List<String> warnings, long atNanos) {}
 
     private final Map<String, Result> results = new ConcurrentHashMap<>();
     private final ReentrantLock updating = new ReentrantLock();
@@ -45,8 +46,8 @@ final class KnownObstacles {
                         .toList()
                         .stream()
                         .takeWhile(_ -> System.nanoTime() - now < BUDGET_NANOS)
-                        .forEach(e -> results.put(
-                                e.getKey(), new Result(text(e.getValue().get()), now)));
+                        .forEach(
+                                e -> results.put(e.getKey(), result(e.getValue().get(), now)));
                 updatedNanos = System.nanoTime();
             }
         } finally {
@@ -57,6 +58,14 @@ final class KnownObstacles {
     private long ageNanos(String subject, long now) {
         Result known = results.get(subject);
         return known == null ? Long.MAX_VALUE : now - known.atNanos;
+    }
+
+    private static Result result(List<Reason> reasons, long now) {
+        List<String> warnings = reasons.stream()
+                .filter(Jobs::warnsOfDifference)
+                .map(reason -> PlainText.shortened(reason.text(), MAX_CHARS))
+                .toList();
+        return new Result(text(reasons), warnings, now);
     }
 
     private static String text(List<Reason> reasons) {
@@ -71,5 +80,11 @@ final class KnownObstacles {
     String of(String subject) {
         Result known = results.get(subject);
         return known == null ? "" : known.text;
+    }
+
+    /** Returns what a job may notice at a new home, as far as this is known. */
+    List<String> warningsOf(String subject) {
+        Result known = results.get(subject);
+        return known == null ? List.of() : known.warnings;
     }
 }

@@ -171,7 +171,7 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     private Object carryOut(JobRequest request, Caller caller) throws OperatorException {
         return switch (request.kind()) {
             case LIST -> listing.rows(request.job(), viewOf(caller));
-            case OVERVIEW -> overview.of(viewOf(caller));
+            case OVERVIEW -> overview.of(viewOf(caller), drain::switchOffAnswer);
             case FREE -> drain.free(request.text());
             case IDENTIFY ->
                 registry.identify(request.pid())

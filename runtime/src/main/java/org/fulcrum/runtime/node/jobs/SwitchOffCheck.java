@@ -15,39 +15,60 @@ import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.slurm.Requeues;
 
-/** Finds everything that would notice if this machine was switched off. Thread-safe. */
+/**
+ * Finds everything that would notice if this machine was switched off. The machine is safe to switch off if this class
+ * finds nothing. The command line and the console only show its result. Thread-safe.
+ */
 record SwitchOffCheck(
         JobRegistry registry, JobMoves moves, JobDrain drain, Engine engine, CallerTies callers, Requeues requeues) {
     /** Lower user ids belong to services (login.defs(5)). */
     private static final int FIRST_USER_ID = 1000;
 
-    /** Returns the jobs and processes that need this node, without the guests. */
-    List<NodeNeed> needs() {
+    /**
+     * Returns the jobs and processes that need this node, without the guests.
+     *
+     * @param areLeaving whether a drain of the jobs is ordered
+     */
+    List<NodeNeed> needs(boolean areLeaving) {
         // A job passes through these lists in this order, so a job that arrives or leaves meanwhile is not missed.
-        Map<String, String> jobs = new LinkedHashMap<>();
+        Map<String, NodeNeed> jobs = new LinkedHashMap<>();
         addOpenMoves(jobs);
-        registry.running()
-                .forEach(job ->
-                        jobs.putIfAbsent(job.id(), drain.obstacle(job.id()).orElse(NodeNeed.WAITING)));
-        registry.claimedIds().forEach(id -> jobs.putIfAbsent(id, NodeNeed.MOVING));
+        registry.running().forEach(job -> jobs.putIfAbsent(job.id(), areLeaving ? leaving(job) : staying(job)));
+        registry.claimedIds().forEach(id -> jobs.putIfAbsent(id, NodeNeed.moving(id)));
         addOpenMoves(jobs);
-        jobs.putAll(requeues.states());
-        List<NodeNeed> needs = new ArrayList<>();
-        jobs.forEach((id, text) -> needs.add(new NodeNeed(NodeNeed.Kind.JOB, id, text)));
+        requeues.handoverNeeds().forEach(need -> jobs.put(need.subject(), need));
+        List<NodeNeed> needs = new ArrayList<>(jobs.values());
         needs.addAll(lastingNeeds());
-        requeues.drainNeed().ifPresent(needs::add);
+        requeues.drainNeed(areLeaving).ifPresent(needs::add);
         return needs;
     }
 
-    private void addOpenMoves(Map<String, String> jobs) {
+    private NodeNeed leaving(Job job) {
+        return drain.obstacle(job.id())
+                .map(text -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), text))
+                .orElse(NodeNeed.waiting(NodeNeed.Kind.JOB, job.id()));
+    }
+
+    private static NodeNeed staying(Job job) {
+        return new NodeNeed(
+                NodeNeed.Kind.JOB,
+                job.id(),
+                (job.isOfSlurm() ? "is Slurm job " + job.slurmId() + ", and " : "") + "has its home on this node");
+    }
+
+    private void addOpenMoves(Map<String, NodeNeed> jobs) {
         for (JobMoves.OpenMove move : moves.openMoves()) {
+            String id = move.job().id();
             jobs.put(
-                    move.job().id(),
-                    move.doubt().map(cause -> "is in doubt: " + cause).orElse(NodeNeed.MOVING));
+                    id,
+                    move.doubt()
+                            .map(cause -> new NodeNeed(NodeNeed.Kind.JOB, id, "is in doubt: " + cause))
+                            .orElse(NodeNeed.moving(id)));
         }
     }
 
@@ -80,15 +101,15 @@ record SwitchOffCheck(
     /** Returns one need per guest. {@code stuck} has the obstacles of guests, each after the key and a colon. */
     List<NodeNeed> guests(List<String> stuck) {
         List<NodeNeed> needs = new ArrayList<>(Collections.nCopies(
-                engine.arrivingGuests(), new NodeNeed(NodeNeed.Kind.GUEST, "", "a guest is still arriving")));
+                engine.arrivingGuests(), new NodeNeed(NodeNeed.Kind.GUEST, "", "a guest is still arriving", true)));
         engine.guests().forEach(guest -> {
-            String start = guest.key() + ": ";
-            String text = stuck.stream()
+            String key = guest.key().toString();
+            String start = key + ": ";
+            needs.add(stuck.stream()
                     .filter(line -> line.startsWith(start))
-                    .map(line -> line.substring(start.length()))
+                    .map(line -> new NodeNeed(NodeNeed.Kind.GUEST, key, line.substring(start.length())))
                     .findFirst()
-                    .orElse(NodeNeed.WAITING);
-            needs.add(new NodeNeed(NodeNeed.Kind.GUEST, guest.key().toString(), text));
+                    .orElse(NodeNeed.waiting(NodeNeed.Kind.GUEST, key)));
         });
         return needs;
     }

@@ -60,7 +60,7 @@ record EngineMeters(Engine engine) {
                 .register(registry);
         engine.onMoveEnd((cause, result) -> {
             moves(registry, cause, word(result)).increment();
-            if (result instanceof MoveResult.Moved(MoveCost cost)) {
+            if (result instanceof MoveResult.Moved(MoveCost cost, var _)) {
                 frozen.record(Duration.ofNanos(Math.round(cost.frozenMillis() * 1e6)));
                 duration.record(Duration.ofNanos(Math.round(cost.totalMillis() * 1e6)));
                 bytes.increment((double) cost.bytes());

@@ -81,7 +81,11 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
                         .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
                         .map(Reason::text)
                         .toList(),
-                step.reasons().stream().anyMatch(reason -> reason.code().equals(STREAM_CODE)));
+                step.reasons().stream().anyMatch(reason -> reason.code().equals(STREAM_CODE)),
+                step.reasons().stream()
+                        .filter(Jobs::warnsOfDifference)
+                        .map(Reason::text)
+                        .toList());
     }
 
     @Override

@@ -302,6 +302,7 @@ final class SnapshotJson {
         JsonObject json = new JsonObject();
         json.addProperty("outcome", outcome(result));
         json.addProperty("text", result.describe());
+        json.add("warnings", array(result.warnings(), SnapshotJson::reason));
         switch (result) {
             case MoveResult.Moved moved -> json.add("cost", lastMove(moved.cost()));
             case MoveResult.Refused refused -> json.add("reasons", array(refused.reasons(), SnapshotJson::reason));

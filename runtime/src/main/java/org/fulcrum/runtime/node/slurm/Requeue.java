@@ -3,16 +3,18 @@ package org.fulcrum.runtime.node.slurm;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
@@ -41,7 +43,7 @@ final class Requeue {
     private static final long MAX_POLL_NANOS = 2_000_000_000;
 
     /** Time for which Slurm may leave the job waiting before another node is tried. */
-    private static final long START_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
+    static final Duration START_TIMEOUT = Duration.ofSeconds(90);
 
     /** Time between SIGTERM and SIGKILL for a job that Slurm has ended, as Slurm's default. */
     private static final int KILL_WAIT_MILLIS = 30_000;
@@ -71,6 +73,7 @@ final class Requeue {
     private long pollNanos = FIRST_POLL_NANOS;
     private volatile String trouble = "";
     private volatile boolean isStopped;
+    private volatile boolean hasRequeued;
 
     Requeue(Context context, RequeueRecord record, JobMoves.Options options, Consumer<Reason> warnings) {
         this.context = context;
@@ -98,6 +101,11 @@ final class Requeue {
     /** Returns why the last step has failed, or the empty text. */
     String trouble() {
         return trouble;
+    }
+
+    /** Returns whether Slurm has ended the job's allocation for this handover. */
+    boolean hasRequeued() {
+        return hasRequeued;
     }
 
     /** Leaves the rest to the next runtime. */
@@ -134,6 +142,7 @@ final class Requeue {
     private void requeue(SlurmJob slurmJob) throws IOException {
         LOG.info(LogEvent.SLURM_HANDOVER, "requeuing job {} for an allocation on {}", job.label(), record.target());
         SlurmController.requeue(slurmJob);
+        hasRequeued = true;
         releasedNanos = OptionalLong.empty();
         pollNanos = FIRST_POLL_NANOS;
         context.faults.reached(SlurmFaultPoint.SLURM_REQUEUED);
@@ -233,7 +242,7 @@ final class Requeue {
     }
 
     private void requestAllocation(SlurmJob slurmJob) throws IOException {
-        if (releasedNanos.isPresent() && System.nanoTime() - releasedNanos.getAsLong() > START_TIMEOUT_NANOS) {
+        if (releasedNanos.isPresent() && System.nanoTime() - releasedNanos.getAsLong() > START_TIMEOUT.toNanos()) {
             SlurmController.setHeld(slurmJob, true);
             result = rolledBack(
                     "Slurm has not started the job on " + record.target() + " within 90 s: " + slurmJob.reason());
@@ -315,6 +324,11 @@ final class Requeue {
         } catch (OperatorException inDoubt) {
             end.completeExceptionally(inDoubt);
             return false;
+        }
+        if (result instanceof MoveResult.Refused(List<Reason> blockers)) {
+            // The job has lost its allocation, so this is more than a refusal.
+            result = new MoveResult.RolledBack(Reason.blocker(
+                    blockers.getFirst().code(), Verdict.of(blockers, 0, 0).blockers()));
         }
         if (!result.succeeded() && !(result instanceof MoveResult.Ended)) {
             changeTarget(slurmJob.restarts());

@@ -1,15 +1,14 @@
 package org.fulcrum.runtime.node.slurm;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.linux.job.ProcessId;
@@ -19,15 +18,19 @@ import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.JobGroups;
+import org.fulcrum.runtime.slurm.PowerSaving;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 
-/** Checks whether Slurm can give a running job a new allocation, and on which nodes. Asks the controller. */
-record RequeueCheck(SlurmJob slurmJob, BatchProxy proxy, List<Reason> warnings) {
+/**
+ * Checks whether Slurm can give a running job a new allocation, and on which nodes. Asks the controller.
+ *
+ * @param idleLimit time after which Slurm switches this node off if it has no allocation
+ */
+record RequeueCheck(SlurmJob slurmJob, BatchProxy proxy, List<Reason> warnings, Optional<Duration> idleLimit) {
     private static final String AS_GUESTS = "; its processes can still move as guests";
-    private static final Pattern SRUN = Pattern.compile("(?m)^[^#\\n]*\\bsrun\\b");
 
     static OperatorException refusal(Job job, String cause) {
         return new OperatorException(Obstacle.SLURM.code(), "Slurm job " + job.slurmId() + " " + cause);
@@ -66,7 +69,7 @@ record RequeueCheck(SlurmJob slurmJob, BatchProxy proxy, List<Reason> warnings) 
         }
         BatchProxy proxy = localChecks(self, job, jobs);
         SlurmSettings settings = SlurmController.settings();
-        List<SlurmSettings.Problem> problems = settings.handoverObstacles();
+        List<SlurmSettings.Problem> problems = settings.handoverObstacles(self);
         if (!problems.isEmpty()) {
             throw refusal(job, "cannot change its node: " + problems.getFirst().describe());
         }
@@ -76,13 +79,45 @@ record RequeueCheck(SlurmJob slurmJob, BatchProxy proxy, List<Reason> warnings) 
                     job,
                     "would lose its output in a requeue; set JobFileAppend=1, and submit without --open-mode=truncate");
         }
-        List<Reason> warnings = new ArrayList<>();
-        settings.handoverRisks().forEach(risk -> warnings.add(Reason.warning(Obstacle.SLURM.code(), risk.describe())));
-        if (mentionsSrun(settings, job)) {
-            warnings.add(Reason.warning(
-                    Obstacle.SLURM.code(), "the script contains srun, which fails if it starts during the handover"));
+        SlurmNode node =
+                SlurmController.node(self).orElseThrow(() -> refusal(job, "runs on a node that Slurm does not know"));
+        Optional<String> shutdown = shutdownObstacle(node);
+        if (shutdown.isPresent()) {
+            throw refusal(job, "cannot change its node: " + shutdown.get());
         }
-        return new RequeueCheck(slurmJob, proxy, warnings);
+        List<Reason> warnings = Stream.of(
+                        settings.handoverRisks().stream()
+                                .map(SlurmSettings.Problem::describe)
+                                .toList(),
+                        HandoverWarnings.ofScript(script(settings, self, job)),
+                        HandoverWarnings.ofBindings(proxy))
+                .flatMap(List::stream)
+                .map(text -> Reason.warning(Obstacle.SLURM.code(), text))
+                .toList();
+        return new RequeueCheck(slurmJob, proxy, warnings, PowerSaving.idleLimit(settings, node));
+    }
+
+    /** After the requeue, Slurm takes the node for idle while the processes are still there. */
+    static Optional<String> shutdownObstacle(SlurmNode node) {
+        String cause = " " + node.name() + " at the requeue, before the processes have left; ";
+        if (node.awaitsReboot()) {
+            return Optional.of("Slurm would reboot" + cause + "run `scontrol cancel_reboot " + node.name()
+                    + "`, and order the reboot after the move");
+        }
+        return node.awaitsPowerDown()
+                ? Optional.of("Slurm would power down" + cause + "run `scontrol update NodeName=" + node.name()
+                        + " State=RESUME`, and order the power-down after the move")
+                : Optional.empty();
+    }
+
+    /** Returns a blocker if Slurm's power saving could switch this node off during a move of the expected duration. */
+    Optional<Reason> powerSavingBlocker(double moveMillis) {
+        Duration needed = Requeue.START_TIMEOUT.plusMillis(Math.round(2 * moveMillis));
+        return idleLimit
+                .filter(limit -> limit.compareTo(needed) <= 0)
+                .map(limit -> Obstacle.SLURM.blocker("Slurm powers this node down " + limit.toSeconds()
+                        + " s after the requeue, and the handover can take " + needed.toSeconds()
+                        + " s; raise SuspendTime, or add the node to SuspendExcNodes"));
     }
 
     private static Optional<String> obstacle(SlurmJob job) {
@@ -103,10 +138,9 @@ record RequeueCheck(SlurmJob slurmJob, BatchProxy proxy, List<Reason> warnings) 
                 : Optional.of("is " + job.state().toLowerCase(Locale.ROOT));
     }
 
-    private static boolean mentionsSrun(SlurmSettings settings, Job job) {
-        Path script = Path.of(
-                settings.get("SlurmdSpoolDir"), "job%05d".formatted(Long.parseLong(job.slurmId())), "slurm_script");
-        return SRUN.matcher(KernelFiles.read(script)).find();
+    private static String script(SlurmSettings settings, String self, Job job) {
+        return KernelFiles.read(settings.spoolDirectory(self)
+                .resolve("job%05d".formatted(Long.parseLong(job.slurmId())), "slurm_script"));
     }
 
     /** Returns the other nodes on which Slurm could start the job now, by their names in Slurm. */

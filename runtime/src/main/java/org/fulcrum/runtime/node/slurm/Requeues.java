@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +45,7 @@ public final class Requeues implements JobTransport, AutoCloseable {
             new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.DRAIN);
 
     private final Requeue.Context context;
+    private final FailedHandovers failures = new FailedHandovers();
     private final Map<String, Requeue> open = new ConcurrentHashMap<>();
 
     Requeues(String self, JobMoves moves, LocalJobs jobs, SlurmWatch watch, Path stateDirectory, Path runDirectory) {
@@ -123,13 +124,13 @@ public final class Requeues implements JobTransport, AutoCloseable {
         if (!job.isOfSlurm()) {
             return context.moves().explain(job, node, options);
         }
-        List<Reason> reasons = new ArrayList<>();
+        Optional<RequeueCheck> passed = Optional.empty();
         try {
             if (node.isEmpty() && options.cause() != MoveCause.ORDER) {
                 BatchProxy unusedProxy = RequeueCheck.localChecks(context.self(), job, context.jobs());
             } else {
                 RequeueCheck check = check(job);
-                reasons.addAll(check.warnings());
+                passed = Optional.of(check);
                 if (node.isPresent()) {
                     SlurmNode unusedRoom = roomOn(node.get(), job, check);
                 }
@@ -138,7 +139,11 @@ public final class Requeues implements JobTransport, AutoCloseable {
             return Verdict.of(List.of(blocker(obstacle)), 0, 0);
         }
         Verdict verdict = context.moves().explain(job, node, options);
-        reasons.addAll(verdict.reasons());
+        List<Reason> reasons = new ArrayList<>(verdict.reasons());
+        passed.ifPresent(check -> {
+            reasons.addAll(check.warnings());
+            check.powerSavingBlocker(verdict.estimatedTotalMillis()).ifPresent(reasons::add);
+        });
         return Verdict.of(reasons, verdict.estimatedBytes(), verdict.estimatedPauseMillis())
                 .withTotalMillis(verdict.estimatedTotalMillis());
     }
@@ -148,6 +153,10 @@ public final class Requeues implements JobTransport, AutoCloseable {
             throws OperatorException {
         if (!job.isOfSlurm()) {
             return context.moves().move(job, node, options, warnings);
+        }
+        Optional<String> exhausted = failures.obstacle(job.id()).filter(_ -> options.cause() != MoveCause.ORDER);
+        if (exhausted.isPresent()) {
+            return new MoveResult.Refused(List.of(blocker(RequeueCheck.refusal(job, exhausted.get()))));
         }
         Verdict verdict = explain(job, Optional.of(node), options);
         if (!verdict.possible()) {
@@ -170,11 +179,18 @@ public final class Requeues implements JobTransport, AutoCloseable {
             open.remove(job.id(), requeue);
             if (result.succeeded()) {
                 check.warnings().forEach(warnings);
+            } else if (result instanceof MoveResult.RolledBack(Reason cause) && requeue.hasRequeued()) {
+                failures.add(job.id(), cause.text());
             }
             return result;
         } catch (CompletionException unfinished) {
             throw (OperatorException) Objects.requireNonNull(unfinished.getCause());
         }
+    }
+
+    /** Lets a drain try the jobs again whose handovers have failed. */
+    public void forgetFailures() {
+        failures.clear();
     }
 
     /** Returns the proxy that waits for a job on this node. Waits up to 20 s for its start. */
@@ -191,19 +207,26 @@ public final class Requeues implements JobTransport, AutoCloseable {
         throw new IOException("Slurm has not started job " + job.slurmId() + " on " + context.self() + " within 20 s");
     }
 
-    /** Returns the state of each open handover, by the id of its job in Fulcrum. */
-    public Map<String, String> states() {
-        Map<String, String> states = new TreeMap<>();
-        open.forEach((id, requeue) -> states.put(
-                id, requeue.trouble().isEmpty() ? NodeNeed.MOVING : "waits for Slurm: " + requeue.trouble()));
-        return states;
+    /** Returns one need per open handover. */
+    public List<NodeNeed> handoverNeeds() {
+        return open.values().stream()
+                .map(requeue -> requeue.trouble().isEmpty()
+                        ? NodeNeed.moving(requeue.job().id())
+                        : new NodeNeed(NodeNeed.Kind.JOB, requeue.job().id(), "waits for Slurm: " + requeue.trouble()))
+                .sorted(Comparator.comparing(NodeNeed::subject))
+                .toList();
     }
 
     /** Returns what Slurm still has on this node, besides the given jobs of Fulcrum. */
     public List<NodeNeed> otherNeeds(List<Job> known) {
         SlurmWatch watch = context.watch();
         if (!watch.isPresent()) {
-            return List.of();
+            return SlurmController.hasLocalStep()
+                    ? List.of(new NodeNeed(
+                            NodeNeed.Kind.JOB,
+                            "",
+                            "Slurm runs a job here, but Fulcrum cannot ask Slurm; see `fulcrum doctor`"))
+                    : List.of();
         }
         Set<String> ids = Stream.concat(known.stream(), open.values().stream().map(Requeue::job))
                 .map(Job::slurmId)
@@ -229,12 +252,13 @@ public final class Requeues implements JobTransport, AutoCloseable {
         return needs;
     }
 
-    /** Returns the need of a drained node on which Slurm may still start jobs. */
-    public Optional<NodeNeed> drainNeed() {
+    /** Returns the need of a node on which Slurm may start jobs. A drain of the jobs ends this need. */
+    public Optional<NodeNeed> drainNeed(boolean areJobsLeaving) {
         return context.watch()
                 .node()
                 .filter(node -> !node.isDrained())
-                .map(_ -> new NodeNeed(NodeNeed.Kind.JOB, "", NodeNeed.SLURM_OPEN));
+                .map(_ ->
+                        new NodeNeed(NodeNeed.Kind.JOB, "", "Slurm may still start jobs on this node", areJobsLeaving));
     }
 
     @Override

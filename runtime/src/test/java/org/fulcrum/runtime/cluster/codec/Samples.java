@@ -133,6 +133,9 @@ public final class Samples {
                 new ControlMessage.CommandsAnswer(43, List.of(new ProcessCommand(4711, 1000, "sleep 5"))));
         all.put("Accepted", new ControlMessage.MoveAccepted(11));
         all.put("MoveEnded moved", new ControlMessage.MoveEnded(12, new MoveResult.Moved(COST)));
+        all.put(
+                "MoveEnded with warnings",
+                new ControlMessage.MoveEnded(12, new MoveResult.Moved(COST, List.of(Reason.warning("job-x", "y")))));
         all.put("MoveEnded refused", new ControlMessage.MoveEnded(13, new MoveResult.Refused(List.of(BLOCKER))));
         all.put("MoveEnded rolled back", new ControlMessage.MoveEnded(14, new MoveResult.RolledBack(BLOCKER)));
         all.put("MoveEnded lost", new ControlMessage.MoveEnded(15, new MoveResult.Lost(BLOCKER)));

@@ -167,4 +167,15 @@ class ArchiveFilesTest {
                 Collections.nCopies(20_000, "sh"),
                 seen.processes().stream().map(ProcessSnapshot::command).toList());
     }
+
+    @Test
+    void onlyOwnerAndOperatorsSeeTheWarningsOfAMove() {
+        StoredEvent event = move(1).withWarnings(List.of("/tmp/plan stays behind"));
+
+        assertEquals(
+                event.warnings(), event.visibleTo(ROOT).orElseThrow().toEvent().warnings());
+        assertEquals(
+                List.of(),
+                event.visibleTo(new Visibility(BOB, true)).orElseThrow().warnings());
+    }
 }

@@ -16,6 +16,8 @@ import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the order, the targets and the retries of a drain of jobs. */
 class JobDrainTest {
@@ -27,6 +29,8 @@ class JobDrainTest {
     private final List<Runnable> started = new ArrayList<>();
     private final AtomicLong clockMillis = new AtomicLong();
     private final JobRegistry registry;
+    private final List<JobMover.EndedOrder> ended = new ArrayList<>();
+    private final JobMover mover;
     private final JobDrain drain;
 
     JobDrainTest(@TempDir Path directory) throws IOException {
@@ -36,7 +40,8 @@ class JobDrainTest {
         JobTargets targets = new JobTargets(() -> Stream.of("n2", "n3")
                 .map(name -> new JobTargets.Candidate(name, IDLE, false))
                 .toList());
-        drain = new JobDrain(new JobMover(registry, moves, moves, targets, _ -> {}), started::add, clockMillis::get);
+        mover = new JobMover(registry, moves, moves, targets, ended::add);
+        drain = new JobDrain(mover, started::add, clockMillis::get);
     }
 
     @AfterEach
@@ -101,6 +106,18 @@ class JobDrainTest {
 
         assertEquals(List.of(), registry.running());
         assertEquals(List.of("job " + id + ": /tmp/old stays behind"), drain.warnings());
+        assertEquals(List.of(moves.refusalByNode.get("n2")), ended.getFirst().warnings());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"job-scratch, true", "job-of-a-later-release, true", "job-stream, false", "cpu-held, false"})
+    void balanceLearnsOfEachWarningThatMayChangeTheResult(String code, boolean stays) throws Exception {
+        String id = newJob();
+        moves.refusalByNode.put("n2", Reason.warning(code, "differs"));
+
+        assertEquals(
+                stays,
+                new AutomaticJobs("n1", mover, _ -> true).warning(id, "n2").isPresent());
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +22,8 @@ import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.job.HomeJobs;
 
 /**
- * Asks nodes for the {@link ClusterDetails}. A node is asked for its jobs when its processes have changed, and
- * otherwise seldom. All intervals grow with the cluster. Thread-safe.
+ * Asks nodes for the {@link ClusterDetails}. A node is asked for its jobs when its processes, its guests or its
+ * availability have changed, and otherwise seldom. All intervals grow with the cluster. Thread-safe.
  */
 final class DetailsFetcher {
     private static final int MAX_OPEN_QUESTIONS = 32;
@@ -47,6 +48,7 @@ final class DetailsFetcher {
     /** A question that is repeated. Its {@code cause} stands for the facts on which the answer depends. */
     private final class Question {
         private volatile boolean isOpen;
+        private volatile boolean hasFailed;
         private boolean wasAsked;
         private long askedMillis;
         private long cause;
@@ -69,10 +71,16 @@ final class DetailsFetcher {
             askedMillis = nowMillis;
             cause = newCause;
             openQuestions.incrementAndGet();
-            ask.get().thenAccept(answered).whenComplete((_, _) -> {
+            ask.get().thenAccept(answered).whenComplete((_, failure) -> {
+                hasFailed = failure != null;
                 isOpen = false;
                 openQuestions.decrementAndGet();
             });
+        }
+
+        /** Returns whether the last answer may no longer be true. */
+        boolean isOutdated(long newCause) {
+            return hasFailed || newCause != cause;
         }
     }
 
@@ -108,6 +116,10 @@ final class DetailsFetcher {
         Map<String, Long> causes = new HashMap<>();
         snapshot.processes()
                 .forEach(p -> causes.merge(p.key().home(), 31L * p.key().pid() + p.epoch(), Long::sum));
+        snapshot.nodes().stream()
+                .filter(node -> node.guests() > 0 || !node.availability().isOpen())
+                .forEach(node -> causes.merge(
+                        node.name(), (long) Objects.hash(node.availability().word(), node.guests()), Long::sum));
         Optional<String> site = snapshot.sites().stream()
                 .filter(SiteSnapshot::local)
                 .map(SiteSnapshot::name)
@@ -127,6 +139,9 @@ final class DetailsFetcher {
                 .forEach(entry -> {
                     String node = entry.getKey();
                     long cause = causes.getOrDefault(node, 0L);
+                    if (entry.getValue().isOutdated(cause)) {
+                        jobs.computeIfPresent(node, (_, answer) -> withoutYes(answer));
+                    }
                     entry.getValue()
                             .askIfDue(
                                     now,
@@ -135,5 +150,11 @@ final class DetailsFetcher {
                                     () -> operator.jobs().ofNode(node),
                                     answer -> jobs.put(node, answer));
                 });
+    }
+
+    /** An outdated answer must not say that the machine is safe to switch off. */
+    private static HomeJobs withoutYes(HomeJobs answer) {
+        return new HomeJobs(
+                answer.jobs(), answer.obstacles(), answer.switchOff().filter(known -> !known.safe()));
     }
 }

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 
 /** Finds the jobs of one snapshot. Immutable. */
 public final class JobIndex {
@@ -76,6 +77,11 @@ public final class JobIndex {
     public int rank(ProcessKey process) {
         Membership membership = byProcess.get(process);
         return membership == null ? -1 : membership.rank();
+    }
+
+    /** Returns what a node has answered about its switch-off; empty without a current answer. */
+    Optional<SwitchOffAnswer> switchOffAnswer(String node) {
+        return Optional.ofNullable(reports.get(node)).flatMap(HomeJobs::switchOff);
     }
 
     /** Returns why a process cannot move alone; empty if nothing is known to prevent this. */

@@ -4,9 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.runtime.api.job.NodeNeed;
 
 /** Adapts the texts that nodes send to the console. Does not use JavaFX. */
 public final class NodeWords {
@@ -39,13 +37,6 @@ public final class NodeWords {
                 .stream()
                 .map(alike -> of(alike.getFirst())
                         + (alike.size() > 1 ? " (and " + (alike.size() - 1) + " more like this)" : ""))
-                .toList();
-    }
-
-    /** Returns what has failed in a drain, without the jobs that only wait for their turn. */
-    public static List<String> failures(NodeAvailability availability) {
-        return availability.stuck().stream()
-                .filter(line -> !NodeNeed.isUnderWay(line))
                 .toList();
     }
 

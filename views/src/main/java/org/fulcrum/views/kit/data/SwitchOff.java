@@ -1,22 +1,23 @@
 package org.fulcrum.views.kit.data;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 
-/** Decides whether the machine of a node can be switched off without losing a program. Does not use JavaFX. */
+/** Shows the answer of a node to the question whether its machine is safe to switch off. Does not use JavaFX. */
 public final class SwitchOff {
     private static final String PREFIX = "safe to switch off: ";
 
     private SwitchOff() {}
 
-    /** Returns true only if fresh and complete information shows that no program needs the node. */
+    /** Returns true only if the node has answered yes, and its news are fresh. */
     public static boolean isSafe(SnapshotIndex cluster, String node) {
         return objection(cluster, node).isEmpty();
     }
 
-    /** Returns the answer with its cause, such as {@code safe to switch off: no, 2 programs elsewhere need it}. */
+    /** Returns the answer with its cause, such as {@code safe to switch off: no, 2 jobs need it}. */
     public static String text(SnapshotIndex cluster, String node) {
         return PREFIX + objection(cluster, node).orElse("yes");
     }
@@ -30,39 +31,21 @@ public final class SwitchOff {
         if (node == null) {
             return Optional.of("unknown, the node is not in the cluster");
         }
-        List<String> needs = needs(cluster, node);
-        if (!needs.isEmpty()) {
-            return Optional.of("no, " + String.join(" and ", needs));
+        if (!LocalSite.contains(cluster, node)) {
+            return Optional.of("unknown, ask in site " + node.site());
+        }
+        SwitchOffAnswer answer = cluster.jobs().switchOffAnswer(name).orElse(null);
+        if (answer != null && !answer.safe()) {
+            return Optional.of("no, " + PlainText.of(answer.cause()));
         }
         if (Freshness.of(node.ageMillis()) != Freshness.FRESH) {
             return Optional.of("unknown, its last report is " + Formats.age(node.ageMillis()) + " old");
         }
-        return LocalSite.contains(cluster, node)
-                ? Optional.empty()
-                : Optional.of("unknown, ask in site " + node.site());
-    }
-
-    private static List<String> needs(SnapshotIndex cluster, NodeSnapshot node) {
-        String name = node.name();
-        // The node's own counts also cover guests that no home node has reported.
-        long own = cluster.programsOn(name).stream()
-                .filter(program -> program.key().home().equals(name))
-                .count();
-        long here = Math.max(
-                Math.max(cluster.programsOn(name).size(), own + node.guests()),
-                node.availability().remaining());
-        int elsewhere = cluster.programsAwayFrom(name).size();
-        List<String> needs = new ArrayList<>();
-        if (here > 0) {
-            needs.add(Formats.quantity(here, "program runs", "programs run") + " here");
+        if (node.release()
+                .filter(release -> !NodeRelease.V0_2.isBefore(release))
+                .isPresent()) {
+            return Optional.of("unknown, the node runs an earlier release");
         }
-        if (elsewhere > 0) {
-            needs.add(Formats.quantity(elsewhere, "program elsewhere needs", "programs elsewhere need") + " it");
-        }
-        if (node.omittedProcesses() > 0) {
-            needs.add(Formats.quantity(node.omittedProcesses(), "unlisted program needs", "unlisted programs need")
-                    + " it");
-        }
-        return needs;
+        return answer == null ? Optional.of("unknown, the node has not answered yet") : Optional.empty();
     }
 }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Operator;
@@ -21,6 +22,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.JobEntry;
+import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.Notice;
 
 /** Sends the move orders of a window, shows one notice per order, and undoes orders. */
@@ -254,7 +256,7 @@ public final class MoveSender {
             return Notice.of(
                     worst.tone(),
                     origins.size() == programs.size()
-                            ? all + " moved."
+                            ? all + " moved." + (worst.tone() == Notice.Tone.SUCCESS ? "" : " " + worst.text())
                             : origins.size() + " of " + all + " moved. " + worst.text());
         }
     }
@@ -263,10 +265,16 @@ public final class MoveSender {
         return switch (result) {
             case MoveResult.Moved moved ->
                 Notice.of(
-                        Notice.Tone.SUCCESS,
-                        "%s moved from %s to %s: %s"
+                        moved.warnings().isEmpty() ? Notice.Tone.SUCCESS : Notice.Tone.WARNING,
+                        "%s moved from %s to %s: %s%s"
                                 .formatted(
-                                        name, moved.cost().from(), moved.cost().to(), Formats.cost(moved.cost())));
+                                        name,
+                                        moved.cost().from(),
+                                        moved.cost().to(),
+                                        Formats.cost(moved.cost()),
+                                        moved.warnings().stream()
+                                                .map(warning -> "; warning: " + NodeWords.of(warning.text()))
+                                                .collect(Collectors.joining())));
             case MoveResult.Refused refused ->
                 Notice.of(Notice.Tone.WARNING, name + " was not moved; " + Formats.result(refused));
             case MoveResult.RolledBack back

@@ -1,17 +1,22 @@
 package org.fulcrum.views.kit.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.ScriptedOperator;
 import org.junit.jupiter.api.Test;
 
@@ -19,12 +24,12 @@ class DetailsFetcherTest {
     private final ScriptedOperator operator = new ScriptedOperator();
     private final DetailsFetcher fetcher = new DetailsFetcher(operator);
 
-    private void update(long millis, ProcessSnapshot... processes) {
+    private ClusterDetails update(long millis, ProcessSnapshot... processes) {
         ClusterSnapshot s = new ClusterBuilder()
                 .nodes(Samples.node("n1"))
                 .processes(processes)
                 .build();
-        fetcher.update(new ClusterSnapshot(
+        return fetcher.update(new ClusterSnapshot(
                 s.takenAt().plusMillis(millis),
                 s.self(),
                 s.nodes(),
@@ -40,12 +45,36 @@ class DetailsFetcherTest {
     void nodeIsAskedAgainSoonOnlyIfItsProcessesHaveChanged() {
         ProcessSnapshot first = Samples.process("n1", 7, "n1");
         update(0, first);
-        operator.jobs.answer("list n1", new HomeJobs(List.of(), Map.of()));
+        operator.jobs.answer("list n1", new HomeJobs(List.of(), Map.of(), Optional.empty()));
         update(1_000, first);
         assertEquals(1, operator.jobs.requests.size());
 
         update(1_200, first, Samples.process("n1", 8, "n1"));
         assertEquals(2, operator.jobs.requests.size());
+    }
+
+    private static boolean hasAnswer(ClusterDetails details) {
+        return Objects.requireNonNull(details.jobs().get("n1")).switchOff().isPresent();
+    }
+
+    @Test
+    void yesIsWithdrawnAtOnceWhenAProgramStarts() {
+        update(0);
+        operator.jobs.answer("list n1", ScriptedJobs.neededBy(0));
+
+        assertTrue(hasAnswer(update(100)));
+        assertFalse(hasAnswer(update(200, Samples.process("n1", 7, "n1"))));
+    }
+
+    @Test
+    void yesIsWithdrawnWhenTheNextQuestionFails() {
+        update(0);
+        operator.jobs.answer("list n1", ScriptedJobs.neededBy(0));
+        assertTrue(hasAnswer(update(20_000)));
+
+        operator.jobs.answer("list n1", new OperatorException("timeout", "no answer"));
+
+        assertFalse(hasAnswer(update(20_100)));
     }
 
     @Test

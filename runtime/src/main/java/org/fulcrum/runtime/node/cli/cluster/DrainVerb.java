@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.cli.cluster;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -173,7 +174,7 @@ public final class DrainVerb extends StandingVerb {
             String state = Tables.text(standing, "state");
             if (since(standing).equals(ordered)) {
                 if (state.equals("DRAINED")) {
-                    return printDrained(node, standing);
+                    return printDrained(local, node, standing);
                 }
                 orderSeen = true;
                 shownText = printRemaining(node, standing, shownText);
@@ -215,12 +216,26 @@ public final class DrainVerb extends StandingVerb {
                 .findFirst();
     }
 
-    private int printDrained(String node, JsonObject standing) {
+    /** No program runs on a drained node, but jobs may still need its machine. */
+    private int printDrained(LocalClient local, String node, JsonObject standing) throws IOException {
+        JsonObject request = request("job-drain-state");
+        request.addProperty("node", node);
+        JsonObject answer = local.ask(request, Verb::ignoreProgress);
+        JsonArray needs = isOk(answer) ? answer.getAsJsonObject("drain").getAsJsonArray("needs") : null;
         if (json()) {
+            standing.add("needs", needs);
             print(standing);
-        } else {
-            out().println(node + " is " + Tables.text(standing, "text"));
-            out().flush();
+            return ExitStatus.DONE;
+        }
+        out().println(node + " is " + Tables.text(standing, "text"));
+        out().flush();
+        if (needs == null) {
+            warn("cannot check whether jobs still need " + node + ": " + Tables.text(answer, "message"));
+        } else if (!needs.isEmpty()) {
+            warn("do not switch off " + node + " before `fulcrum drain " + node
+                    + " --jobs --wait` has succeeded; these still need the node:");
+            needs.forEach(need -> err().println("  " + PlainText.of(need.getAsString())));
+            err().flush();
         }
         return ExitStatus.DONE;
     }

@@ -228,7 +228,7 @@ public final class EventsVerb extends Verb {
                     PlainText.shortened(event.command(), 30),
                     event.askedBy(),
                     event.result().word(),
-                    event.reason().isEmpty() ? event.detail() : event.detail() + "; reason: " + event.reason());
+                    event.detailWithWarnings() + (event.reason().isEmpty() ? "" : "; reason: " + event.reason()));
         }
         return table.lines();
     }

@@ -223,6 +223,12 @@ public final class MigrateVerb extends Verb {
         }
         JsonObject result = answer.getAsJsonObject("result");
         String text = (job ? "job " + Tables.text(answer, "job") : process) + " " + Tables.text(result, "text");
+        if (!json() && result.has("warnings")) { // a runtime of release 0.2 sends none
+            for (JsonObject warning : Tables.objects(result, "warnings")) {
+                err().println("warning " + Tables.text(warning, "code") + ": " + Tables.text(warning, "text"));
+            }
+            err().flush();
+        }
         return isOk(answer) ? printText(text) : fail(ExitStatus.REFUSED, text);
     }
 

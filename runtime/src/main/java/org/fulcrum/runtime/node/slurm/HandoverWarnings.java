@@ -1,0 +1,49 @@
+package org.fulcrum.runtime.node.slurm;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Scheduling;
+import org.fulcrum.runtime.slurm.BatchProxy;
+
+/** Finds what a job of Slurm may notice in its new allocation. */
+final class HandoverWarnings {
+    private static final Pattern SRUN = outsideComments("srun");
+    private static final Pattern NODE_NAMES =
+            outsideComments("SLURM_NODELIST|SLURM_JOB_NODELIST|SLURMD_NODENAME|mpirun|mpiexec");
+
+    private HandoverWarnings() {}
+
+    private static Pattern outsideComments(String words) {
+        return Pattern.compile("(?m)^[^#\\n]*\\b(" + words + ")\\b");
+    }
+
+    /** Returns the warnings about the text of a batch script. */
+    static List<String> ofScript(String script) {
+        List<String> warnings = new ArrayList<>();
+        if (SRUN.matcher(script).find()) {
+            warnings.add("the script contains srun, which fails if it starts during the handover");
+        }
+        NODE_NAMES
+                .matcher(script)
+                .results()
+                .findFirst()
+                .ifPresent(found -> warnings.add("the script contains " + found.group(1)
+                        + ", but Slurm's variables will still name the old node"));
+        return warnings;
+    }
+
+    /** Returns a warning if a thread uses only some of the job's processors. */
+    static List<String> ofBindings(BatchProxy proxy) {
+        byte[] all = Scheduling.processorsOf(proxy.pid());
+        boolean hasBoundThread = proxy.followers().stream()
+                .flatMap(pid -> ProcFs.threads(pid).stream())
+                .map(Scheduling::processorsOf)
+                .anyMatch(own -> own.length > 0 && !Arrays.equals(own, all));
+        return hasBoundThread
+                ? List.of("threads are bound to single processors, and will use all processors of the new allocation")
+                : List.of();
+    }
+}
