@@ -60,6 +60,9 @@ final class JobExamination implements AutoCloseable {
 
     private static final int MAX_PROCESSES = 4_096;
 
+    /** Rough time in the pause for listing and creating one scratch entry, without its bytes. */
+    private static final double ENTRY_MILLIS = 0.2;
+
     private static final WatchedThread.Limits LIMITS =
             new WatchedThread.Limits(Duration.ofSeconds(10), Duration.ofMinutes(5));
 
@@ -212,6 +215,7 @@ final class JobExamination implements AutoCloseable {
         reasons.addAll(answer);
         boolean isAccepted = Verdict.of(answer, 0, 0).possible();
         Optional<JobFindings> earlier = Optional.empty();
+        int entries = 0;
         for (int attempt = 1; isAccepted && attempt <= ATTEMPTS; attempt++) {
             try (Result result = examine(context.home().members(job), waitsForHashes && attempt == 1, false)) {
                 earlier.ifPresent(result.inventory().findings()::retainBlockersOf);
@@ -224,6 +228,7 @@ final class JobExamination implements AutoCloseable {
                     result.reasons().stream().filter(reason -> !isBusy(reason)).forEach(reasons::add);
                     reasons.addAll(checkMemory(members, bytes, result.fileBytes(true)));
                     bytes += result.fileBytes(false);
+                    entries = result.scratch().size();
                     break;
                 }
             }
@@ -235,7 +240,7 @@ final class JobExamination implements AutoCloseable {
                 memory.hotBytes(),
                 memory.bytesPerSecond(),
                 0,
-                memory.scanMillis(),
+                memory.scanMillis() + entries * ENTRY_MILLIS,
                 memory.threads());
         return context.estimate()
                 .verdict(
