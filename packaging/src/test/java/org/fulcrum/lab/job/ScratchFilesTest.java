@@ -78,6 +78,19 @@ class ScratchFilesTest {
     }
 
     @Test
+    void fileThatAnotherProcessKeepsWritingDoesNotReturn() throws IOException {
+        String writer =
+                "mkdir /tmp/busy; perl -e 'until (-e q(go)) { open F, q(>>/tmp/busy/log); print F 1; close F; select undef, undef, undef, 0.001 }' & ";
+        try (ScriptJob job =
+                new ScriptJob(lab, writer + "$JOB >out 2>&1; wait; ls /tmp/busy; rm -r /tmp/busy", PAUSE)) {
+            job.moveTo("n2");
+
+            assertEquals("log\n", job.finish().text());
+            assertEquals("", job.text("out"));
+        }
+    }
+
+    @Test
     void inputsOfAnotherOwnerMove() throws IOException {
         lab.exec("n1", "sh", "-c", "mkdir -p /tmp/staged/in; seq 2 >/tmp/staged/in/a; ln -s a /tmp/staged/in/b")
                 .requireSuccess();

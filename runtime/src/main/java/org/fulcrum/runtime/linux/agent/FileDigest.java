@@ -45,7 +45,8 @@ public final class FileDigest {
 
         private String of(int fd) {
             FileDigest digest = new FileDigest();
-            for (PageRun run : SharedPages.contentRuns(fd, 0, FileStatus.of(fd).size())) {
+            long size = FileStatus.of(fd).size();
+            for (PageRun run : SharedPages.contentRuns(fd, 0, size)) {
                 for (long offset = run.start(); offset < run.end(); offset += READ_BYTES) {
                     long wanted = Math.min(READ_BYTES, run.end() - offset);
                     long got = Kernel.check(
@@ -53,7 +54,7 @@ public final class FileDigest {
                     digest.add(offset, buffer.buffer().slice(0, (int) got));
                 }
             }
-            return digest.value();
+            return digest.value(size);
         }
     }
 
@@ -81,8 +82,8 @@ public final class FileDigest {
         return (spread ^ spread >>> 29) * 0x9e37_79b9_7f4a_7c15L;
     }
 
-    /** Returns the digest of the parts so far. */
-    public String value() {
-        return Long.toHexString(sum);
+    /** Returns the digest of a file of this size with the added parts. */
+    public String value(long size) {
+        return Long.toHexString(sum + mix(size));
     }
 }

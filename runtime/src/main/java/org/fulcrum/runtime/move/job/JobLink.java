@@ -159,22 +159,23 @@ final class JobLink implements AutoCloseable {
             return Optional.empty();
         }
         FileDigest digest = new FileDigest();
-        sendAndClose((int) Kernel.check(fd, "reading " + path + " as the job's user"), Optional.of(digest));
-        return Optional.of(digest.value());
+        long size = sendAndClose((int) Kernel.check(fd, "reading " + path + " as the job's user"), Optional.of(digest));
+        return Optional.of(digest.value(size));
     }
 
     /** Sends the content of an open file, without its holes. */
     void sendAndClose(int fd) throws IOException {
-        sendAndClose(fd, Optional.empty());
+        long unusedSize = sendAndClose(fd, Optional.empty());
     }
 
-    private void sendAndClose(int fd, Optional<FileDigest> digest) throws IOException {
+    private long sendAndClose(int fd, Optional<FileDigest> digest) throws IOException {
         try {
             long size = FileStatus.of(fd).size();
             for (PageRun run : SharedPages.contentRuns(fd, 0, size)) {
                 sendRange(fd, run.start(), Math.min(size, run.end()), digest);
             }
             send(new JobMessage.FileEnd(size));
+            return size;
         } finally {
             Descriptors.close(fd);
         }

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.platform.job;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +20,9 @@ public record ScratchClaims(Claimant job, List<Claimant> neighbours) {
 
     /** A larger file counts as an input if nobody has written it for this time. */
     private static final long QUIET_MILLIS = 60_000;
+
+    /** Credentials of Kerberos, X.509 and tokens. All jobs of a user name them, and no job writes them for another. */
+    private static final Pattern CREDENTIALS = Pattern.compile(".*/(krb5cc|x509up|bt_u[0-9])[^/]*");
 
     /** A job with the paths that it names. */
     public record Claimant(String id, long startedMillis, boolean runsHere, PathNames names) {}
@@ -40,7 +44,8 @@ public record ScratchClaims(Claimant job, List<Claimant> neighbours) {
 
     /** Returns a running job that may exchange data with the job through a file. Copies would separate the two jobs. */
     public Optional<Claimant> sharerOfFile(String path, long size, long modifiedMillis, long nowMillis) {
-        return size <= MAX_LOCK_BYTES || nowMillis - modifiedMillis < QUIET_MILLIS
+        boolean mayBeInUse = size <= MAX_LOCK_BYTES || nowMillis - modifiedMillis < QUIET_MILLIS;
+        return mayBeInUse && !CREDENTIALS.matcher(path).matches()
                 ? sharers(path, modifiedMillis).findFirst()
                 : Optional.empty();
     }

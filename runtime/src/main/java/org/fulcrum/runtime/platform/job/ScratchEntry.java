@@ -60,15 +60,14 @@ public record ScratchEntry(
         return new ScratchEntry(path, mode, size, modifiedNanos, first, digest, usedBytes, group, attributes);
     }
 
-    /** Returns whether two entries have the same type and bytes. If a digest is unknown, the times decide. */
-    public boolean hasSameContent(ScratchEntry other) {
+    /** Another process may write a file between its listing and its copy. So only a digest describes the copy. */
+    private boolean hasSameContent(ScratchEntry other) {
         return type() == other.type()
                 && switch (type()) {
                     case S_IFREG ->
-                        size == other.size
-                                && (digest.isEmpty() || other.digest.isEmpty()
-                                        ? modifiedNanos == other.modifiedNanos
-                                        : digest.equals(other.digest));
+                        digest.isEmpty() || other.digest.isEmpty()
+                                ? size == other.size && modifiedNanos == other.modifiedNanos
+                                : digest.equals(other.digest);
                     case S_IFLNK -> target.equals(other.target);
                     default -> true;
                 };
@@ -99,8 +98,7 @@ public record ScratchEntry(
                 .toList();
     }
 
-    /** Returns this entry with a digest. */
-    public ScratchEntry withDigest(String value) {
+    private ScratchEntry withDigest(String value) {
         return new ScratchEntry(path, mode, size, modifiedNanos, target, value, usedBytes, group, attributes);
     }
 }

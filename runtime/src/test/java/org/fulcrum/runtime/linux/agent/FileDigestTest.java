@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
@@ -12,7 +13,7 @@ class FileDigestTest {
     private static String whole(byte[] bytes) {
         FileDigest digest = new FileDigest();
         digest.add(0, ByteBuffer.wrap(bytes));
-        return digest.value();
+        return digest.value(bytes.length);
     }
 
     @Test
@@ -24,7 +25,8 @@ class FileDigestTest {
         parts.add(8_192, ByteBuffer.wrap(bytes).slice(8_192, 4_096));
         parts.add(0, ByteBuffer.wrap(bytes).slice(0, 4_096));
 
-        assertEquals(whole(bytes), parts.value());
+        assertEquals(whole(bytes), parts.value(bytes.length));
+        assertNotEquals(whole(bytes), parts.value(bytes.length + 1L));
     }
 
     @Test

@@ -43,6 +43,15 @@ class ScratchClaimsTest {
     }
 
     @Test
+    void renewedTicketIsNoLock() {
+        String ticket = "/tmp/krb5cc_1000";
+
+        assertFalse(claims(job(ticket), job(ticket))
+                .sharerOfFile(ticket, 900, START + 1_000, START + 2_000)
+                .isPresent());
+    }
+
+    @Test
     void jobThatHasLeftSharesNothing() {
         Claimant left = new Claimant("left", START, false, PathNames.of(List.of("/tmp/f")));
 
