@@ -62,8 +62,10 @@ public final class MpiPrograms {
 
     /** Like {@link #compile}, for exchange, pingpong and corners, and with the compiler of a certain MPI. */
     static void compileWith(String mpicc, String name, Path directory) throws IOException {
-        // Otherwise the wrappers of conda-forge ask for the compiler of conda-forge.
-        String compiler = "MPICC=OMPI_CC=gcc MPICH_CC=gcc " + mpicc;
+        // Otherwise the wrappers of conda-forge ask for the compiler of conda-forge. That of MPICH 5.0 sets no path
+        // for its library.
+        Path libraries = Path.of(mpicc, "../../lib").normalize();
+        String compiler = "MPICC=OMPI_CC=gcc MPICH_CC=gcc LD_RUN_PATH=" + libraries + " " + mpicc;
         PreparedFiles.copy(name, sources -> make(sources, compiler, "exchange", "pingpong", "corners"), directory);
     }
 
