@@ -20,6 +20,10 @@ public final class HostNames {
     private static final Pattern OF_SESSION = Pattern.compile(
             "(?is)(HOST|HOSTNAME|DISPLAY|XAUTH\\w*|SESSION_MANAGER|PS1|NO_PROXY|(SLURMD?|SRUN|PBS|LSB|SSH|FULCRUM)_\\w*)=.*");
 
+    /** A variable without a port or a URL counts only if its name suggests an address. */
+    private static final Pattern OTHER_VARIABLE = Pattern.compile(
+            "(?is)(?!\\w*(HOST|ADDR|IP|SERVER|MASTER|HEAD|SCHEDULER|COORDINATOR|BROKER|ENDPOINT))\\w+=[^:]*");
+
     private static final String NOTHING = "(?!)";
 
     private final String alternatives;
@@ -67,7 +71,10 @@ public final class HostNames {
     /** Returns the name of this node in an argument or a variable, such as {@code MASTER=tcp://n1:7077}. */
     Optional<String> nameIn(String setting) {
         Matcher name = inSetting.matcher(setting);
-        return name.find() && !OF_SESSION.matcher(setting).matches() ? Optional.of(name.group(1)) : Optional.empty();
+        boolean counts = name.find()
+                && !OF_SESSION.matcher(setting).matches()
+                && !OTHER_VARIABLE.matcher(setting).matches();
+        return counts ? Optional.of(name.group(1)) : Optional.empty();
     }
 
     /** Returns whether a text has a name of this node as a word. */

@@ -60,6 +60,8 @@ class IdentityChecksTest {
             10.0.0.12:80                    # ''
             /data/n1/input                  # ''
             OUT=n1/result                   # ''
+            TARGETS=n1,n2                   # ''
+            QUEUE=n1:5672                   # n1
             HOSTNAME=n1                     # ''
             SLURMD_NODENAME=n1              # ''
             """)
