@@ -25,9 +25,15 @@ import org.junit.jupiter.api.Timeout;
 class JobWarningsTest {
     private static final String OLD_FILE = "/tmp/older-than-the-job";
 
+    /** A job takes along what has changed up to 2 s before its start, and no call can set that time. */
     private static void createOldFile(Lab lab) {
-        lab.exec("n1", "sh", "-c", "touch -d yesterday $0 && chown nobody $0", OLD_FILE)
-                .requireSuccess();
+        lab.exec("n1", "sh", "-c", "touch $0 && chown nobody $0", OLD_FILE).requireSuccess();
+        Waits.until(
+                "the file is older than any new job",
+                ScriptJob.TIMEOUT,
+                () -> lab.exec("n1", "sh", "-c", "[ $(($(date +%s) - $(stat -c %Z $0))) -gt 3 ]", OLD_FILE)
+                                .status()
+                        == 0);
     }
 
     private static void assertWarns(String text) {
