@@ -46,7 +46,9 @@ class JobVerbsTest {
             cluster.start("n1");
             Await.until(
                     "the next runtime continues the drain",
-                    () -> cluster.verb("n1", "nodes", "--json").out().contains("job j-b"));
+                    () -> cluster.verb("n1", "nodes").out().contains("draining"));
+            SmallCluster.Said again = cluster.verb("n1", "drain", "n1", "--jobs", "--wait", "--deadline", "1s");
+            assertTrue(again.status() == 1 && again.err().contains("j-b"), again.err());
             moves.open.clear();
             assertEquals(
                     0, cluster.verb("n1", "drain", "n1", "--jobs", "--wait").status());

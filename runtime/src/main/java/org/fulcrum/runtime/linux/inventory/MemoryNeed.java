@@ -54,15 +54,21 @@ public record MemoryNeed(List<Integer> processes, long bytes) {
         if (limitBytes == 0 || bytes > limitBytes) {
             return blocker(limitBytes);
         }
-        long added = addedBytes();
+        long added = notableCopyBytes(limitBytes);
         long room = limitBytes - bytes;
-        return added < NOTABLE_PART * (room + added)
+        return added == 0
                 ? Optional.empty()
                 : Optional.of(Reason.warning(
                         Obstacle.MEMORY.code(),
                         "the processes share memory since a fork, and need " + megabytes(added)
                                 + " more as separate copies; the job is killed if it grows by more than "
                                 + megabytes(room) + " after the move"));
+    }
+
+    /** Returns the size of the copies; 0 if they leave most of the room below a limit, or if there is no limit. */
+    public long notableCopyBytes(long limitBytes) {
+        long added = limitBytes == 0 ? 0 : addedBytes();
+        return added < NOTABLE_PART * (limitBytes - bytes + added) ? 0 : added;
     }
 
     private long addedBytes() {

@@ -277,6 +277,10 @@ final class Requeue {
                     "ReservationName=" + reservation,
                     "TimeLimit=" + record.minutesLeft(0),
                     "StartTime=now");
+            OptionalLong mebibytes = record.mebibytesOn(!record.target().equals(context.self));
+            if (mebibytes.isPresent()) {
+                SlurmController.update(slurmJob, "MinMemoryNode=" + mebibytes.getAsLong());
+            }
         } catch (SlurmException failed) {
             reservedNode = "";
             // If the controller answers this question, it has refused the request.

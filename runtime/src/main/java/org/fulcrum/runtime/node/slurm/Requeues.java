@@ -125,6 +125,7 @@ public final class Requeues implements JobTransport, AutoCloseable {
             return context.moves().explain(job, node, options);
         }
         Optional<RequeueCheck> passed = Optional.empty();
+        long addedBytes = 0;
         try {
             if (node.isEmpty() && options.cause() != MoveCause.ORDER) {
                 BatchProxy unusedProxy = RequeueCheck.localChecks(context.self(), job, context.jobs());
@@ -132,14 +133,17 @@ public final class Requeues implements JobTransport, AutoCloseable {
                 RequeueCheck check = check(job);
                 passed = Optional.of(check);
                 if (node.isPresent()) {
-                    SlurmNode unusedRoom = roomOn(node.get(), job, check);
+                    addedBytes = check.addedBytesOn(roomOn(node.get(), job, check));
                 }
             }
         } catch (OperatorException | IOException obstacle) {
             return Verdict.of(List.of(blocker(obstacle)), 0, 0);
         }
         Verdict verdict = context.moves().explain(job, node, options);
-        List<Reason> reasons = new ArrayList<>(verdict.reasons());
+        List<Reason> reasons = new ArrayList<>();
+        for (Reason finding : verdict.reasons()) {
+            reasons.add(RequeueCheck.withAddedMemory(finding, addedBytes));
+        }
         passed.ifPresent(check -> {
             reasons.addAll(check.warnings());
             check.powerSavingBlocker(verdict.estimatedTotalMillis()).ifPresent(reasons::add);
@@ -168,7 +172,11 @@ public final class Requeues implements JobTransport, AutoCloseable {
         Requeue requeue;
         try {
             check = check(job); // again, because the examination can take seconds
-            requeue = new Requeue(context, check.firstRecord(job, node, roomOn(node, job, check)), options, warnings);
+            requeue = new Requeue(context, check.firstRecord(job, node, roomOn(node, job, check)), options, warning -> {
+                if (!warning.code().equals(Obstacle.MEMORY.code())) { // only the first allocation shows the job's limit
+                    warnings.accept(warning);
+                }
+            });
         } catch (OperatorException | IOException obstacle) {
             return new MoveResult.Refused(List.of(blocker(obstacle)));
         }
@@ -179,6 +187,9 @@ public final class Requeues implements JobTransport, AutoCloseable {
             open.remove(job.id(), requeue);
             if (result.succeeded()) {
                 check.warnings().forEach(warnings);
+                verdict.reasons().stream()
+                        .filter(finding -> finding.code().equals(Obstacle.MEMORY.code()))
+                        .forEach(warnings);
             } else if (result instanceof MoveResult.RolledBack(Reason cause) && requeue.hasRequeued()) {
                 failures.add(job.id(), cause.text());
             }
