@@ -141,6 +141,21 @@ class JobMoveTest {
 
     @SecondTier
     @Test
+    void explainNamesAShortLivedStateThatLasts() throws IOException {
+        String script = "/usr/bin/python3 -c \"import os, socket;"
+                + " a, b = socket.socketpair(type=socket.SOCK_DGRAM); a.send(b'x'); os.system('" + ScriptJob.PAUSE
+                + "')\"";
+        try (ScriptJob job = new ScriptJob(lab, script)) {
+            String verdict = job.explain("n2").text();
+
+            assertTrue(verdict.contains("job-busy") && verdict.contains("unread messages"), verdict);
+            assertEquals(1, job.migrate("n2").status());
+            job.finish().requireSuccess();
+        }
+    }
+
+    @SecondTier
+    @Test
     void nohupSendsLaterOutputToAFile() throws IOException {
         try (ScriptJob job = new ScriptJob(lab, "$JOB 2>&1 | cat", "hostname; " + ScriptJob.PAUSE + "hostname")) {
             job.migrate("n2", "--nohup").requireSuccess();

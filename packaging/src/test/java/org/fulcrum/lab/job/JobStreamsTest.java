@@ -117,21 +117,21 @@ class JobStreamsTest {
 
     @Test
     void drainNamesTheOlderFilesThatStayBehind() throws IOException {
-        lab.exec("n1", "sh", "-c", "install -o nobody /dev/null /tmp/older; sleep 2.5")
+        lab.exec("n1", "sh", "-c", "install -o nobody /dev/null /tmp/0-older; sleep 2.5")
                 .requireSuccess();
-        try (ScriptJob job = new ScriptJob(lab, ScriptJob.PAUSE + "ls /tmp/older")) {
+        try (ScriptJob job = new ScriptJob(lab, ScriptJob.PAUSE + "cd /tmp; ls 0-older")) {
             Lab.CommandResult drain = lab.fulcrum("n1", "drain", "n1", "--jobs", "--wait");
             assertEquals(0, drain.status(), drain.errors());
             assertTrue(
                     drain.errors()
                             .lines()
-                            .anyMatch(
-                                    line -> line.startsWith("warning: job " + job.id()) && line.contains("/tmp/older")),
+                            .anyMatch(line ->
+                                    line.startsWith("warning: job " + job.id()) && line.contains("/tmp/0-older")),
                     drain.errors());
             assertEquals(2, job.finish().status());
         } finally {
             lab.fulcrum("n1", "undrain", "n1").requireSuccess();
-            lab.exec("n1", "rm", "/tmp/older").requireSuccess();
+            lab.exec("n1", "rm", "/tmp/0-older").requireSuccess();
         }
     }
 

@@ -16,12 +16,13 @@ public interface Jobs {
 
     /**
      * Returns whether a finding warns of a difference that may change the result of a job. A stream is relayed, or
-     * freed on purpose. Warnings with other prefixes are about the cost of a move.
+     * freed on purpose. A busy job is at worst refused. Warnings with other prefixes are about the cost of a move.
      */
     static boolean warnsOfDifference(Reason finding) {
         return finding.severity() == Reason.Severity.WARNING
                 && finding.code().startsWith("job-")
-                && !finding.code().equals(STREAM_CODE);
+                && !finding.code().equals(STREAM_CODE)
+                && !finding.code().equals("job-busy");
     }
 
     /** Returns the jobs of one node that the user may see. */

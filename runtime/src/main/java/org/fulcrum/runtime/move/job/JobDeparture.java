@@ -128,7 +128,7 @@ final class JobDeparture {
     private static List<Reason> warningsOf(List<Reason> running, List<Reason> frozen) {
         Set<String> codes = running.stream().map(Reason::code).collect(Collectors.toSet());
         return Stream.concat(running.stream(), frozen.stream().filter(reason -> !codes.contains(reason.code())))
-                .filter(reason -> reason.severity() == Reason.Severity.WARNING)
+                .filter(reason -> reason.severity() == Reason.Severity.WARNING && !JobExamination.isBusy(reason))
                 .toList();
     }
 

@@ -220,12 +220,9 @@ final class JobExamination implements AutoCloseable {
             try (Result result = examine(context.home().members(job), waitsForHashes && attempt == 1, false)) {
                 earlier.ifPresent(result.inventory().findings()::retainBlockersOf);
                 earlier = Optional.of(result.inventory().findings());
-                List<Reason> lasting = result.reasons().stream()
-                        .filter(reason -> !isBusy(reason))
-                        .toList();
-                if (attempt == ATTEMPTS || Verdict.of(lasting, 0, 0).possible()) {
+                if (attempt == ATTEMPTS || Verdict.of(result.reasons(), 0, 0).possible()) {
                     checkIdentity(result);
-                    result.reasons().stream().filter(reason -> !isBusy(reason)).forEach(reasons::add);
+                    result.reasons().stream().map(JobExamination::beforeFreeze).forEach(reasons::add);
                     reasons.addAll(checkMemory(members, bytes, result.fileBytes(true)));
                     bytes += result.fileBytes(false);
                     entries = result.scratch().size();
@@ -249,6 +246,13 @@ final class JobExamination implements AutoCloseable {
                         members.size(),
                         Optional.empty(),
                         context.activities().complete(options.timing()));
+    }
+
+    /** Only a freeze shows whether a short-lived state has passed. */
+    private static Reason beforeFreeze(Reason finding) {
+        return isBusy(finding)
+                ? Reason.warning(finding.code(), "the move is refused if this state lasts: " + finding.text())
+                : finding;
     }
 
     /** Adds the warnings that are too expensive for the pause. */

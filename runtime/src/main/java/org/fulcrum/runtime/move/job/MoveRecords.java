@@ -21,6 +21,7 @@ final class MoveRecords {
     private static final String STATUS = ".status";
     private static final Duration LIFETIME = Duration.ofDays(30);
     private static final Duration LATEST = Duration.ofMinutes(5);
+    private static final Duration LISTED = Duration.ofDays(7);
 
     private final RecordFiles<MoveRecord> files;
     private final Map<String, MoveRecord> byId = new ConcurrentHashMap<>();
@@ -65,10 +66,12 @@ final class MoveRecords {
 
     /**
      * Returns the last arrival or departure of the jobs that have moved within 5 minutes before the newest record,
-     * unless they have ended here.
+     * unless they have ended here. The list of jobs forgets a job after 7 days, so older records do not count.
      */
     List<MoveRecord> latestOutcomes() {
-        long since = all().stream().mapToLong(this::storedMillis).max().orElse(0) - LATEST.toMillis();
+        long since = Math.max(
+                all().stream().mapToLong(this::storedMillis).max().orElse(0) - LATEST.toMillis(),
+                System.currentTimeMillis() - LISTED.toMillis());
         return all().stream()
                 .filter(record -> storedMillis(record) >= since)
                 .filter(record -> waitStatus(record).isEmpty()

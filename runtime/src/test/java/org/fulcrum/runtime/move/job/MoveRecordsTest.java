@@ -110,6 +110,17 @@ class MoveRecordsTest {
         }
     }
 
+    @Test
+    void jobThatTheListHasForgottenIsNotReportedAgain(@TempDir Path state) throws IOException {
+        MoveRecords records = new MoveRecords(state);
+        records.store(record("m", JobHandover.LEFT, 1));
+        assertEquals(1, records.latestOutcomes().size());
+
+        Files.setLastModifiedTime(state.resolve("job-moves/m.move"), FileTime.fromMillis(0));
+
+        assertEquals(List.of(), records.latestOutcomes());
+    }
+
     /** A job as runtimes without Slurm have stored it. */
     public record EarlierJob(
             String id,
