@@ -55,15 +55,12 @@ record Machine(Lab lab, String name) {
         run(install);
     }
 
-    /**
-     * Shuts the machine down through its systemd, and waits until all its processes have ended. A stub survives
-     * SIGTERM, so systemd may wait 90 s for it.
-     */
+    /** Shuts the machine down through its systemd, and waits until all its processes have ended. */
     void powerOff() {
         ProcessHandle init = ProcessHandle.of(LabNode.initPid(lab, name)).orElseThrow();
         // The shutdown may kill the command, so its status means nothing.
         Lab.CommandResult order = attempt("systemctl poweroff");
-        Waits.until(name + " is off", Duration.ofMinutes(4), () -> !init.isAlive(), order::errors);
+        Waits.until(name + " is off", Duration.ofMinutes(1), () -> !init.isAlive(), order::errors);
     }
 
     /** Returns the pid of the machine's systemd, as seen from outside. */

@@ -338,6 +338,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     @Override
     public void close() {
         started.ifPresent(parts -> parts.shutdown().noteRuntimeStop());
+        ShutdownSignals.endIfMachineStops(jobsByStub.keySet());
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
         while (open().anyMatch(handover -> handover.doubt().isEmpty()) && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));

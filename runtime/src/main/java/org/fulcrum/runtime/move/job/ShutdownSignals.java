@@ -9,9 +9,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.job.Stub;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
+import org.fulcrum.runtime.linux.sys.KernelException;
 
 /** Recognizes the signals with which a shutdown ends a stub. They must not end its job on another node. Thread-safe. */
 final class ShutdownSignals {
@@ -42,25 +47,42 @@ final class ShutdownSignals {
             }
             LockSupport.parkNanos(DELAY_NANOS);
         }
-        return isUnderWay();
+        return runtimeStops || machineStops().orElse(true);
     }
 
-    private boolean isUnderWay() {
-        if (runtimeStops || !Files.isDirectory(Path.of("/run/systemd/system"))) {
-            return runtimeStops;
+    /** Ends stubs if this machine shuts down. A stub survives SIGTERM, so systemd would wait 90 s for it. */
+    static void endIfMachineStops(Collection<ProcessId> stubs) {
+        if (stubs.isEmpty() || !machineStops().orElse(false)) {
+            return;
+        }
+        for (ProcessId process : stubs) {
+            try (Stub stub = new Stub(process)) {
+                stub.end(SIGTERM);
+            } catch (KernelException gone) {
+                // The shutdown has killed it.
+            }
+        }
+    }
+
+    /** Returns nothing if systemd does not answer in time. */
+    private static Optional<Boolean> machineStops() {
+        if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
+            return Optional.of(false);
         }
         try {
             Process query = ChildProcesses.start(new ProcessBuilder("systemctl", "is-system-running"));
             try (BufferedReader answer = query.inputReader()) {
-                return !query.waitFor(QUERY_TIMEOUT) || "stopping".equals(answer.readLine());
+                return query.waitFor(QUERY_TIMEOUT)
+                        ? Optional.of("stopping".equals(answer.readLine()))
+                        : Optional.empty();
             } finally {
                 query.destroyForcibly();
             }
         } catch (IOException noSystemctl) {
-            return false;
+            return Optional.of(false);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return true;
+            return Optional.empty();
         }
     }
 }

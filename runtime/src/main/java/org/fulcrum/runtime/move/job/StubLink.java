@@ -98,11 +98,10 @@ final class StubLink {
         Optional<Stub.Report> next = stub.nextReport();
         if (next.isPresent()) {
             Stub.Report report = next.get();
-            if (!shutdown.mayHaveSent(
-                            report.signal(),
-                            report.senderPid(),
-                            report.senderUid() == departure.job().uid())
-                    && !deliver(new JobMessage.Signal(jobId, report.signal(), report.toGroup()))) {
+            boolean isFromOwner = report.senderUid() == departure.job().uid();
+            if (shutdown.mayHaveSent(report.signal(), report.senderPid(), isFromOwner)) {
+                ShutdownSignals.endIfMachineStops(List.of(departure.firstProcess()));
+            } else if (!deliver(new JobMessage.Signal(jobId, report.signal(), report.toGroup()))) {
                 return false;
             }
             stub.removeReport();
