@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 public final class SystemAccounts {
     private static final Logger LOG = LoggerFactory.getLogger(SystemAccounts.class);
     private static final Duration MAX_AGE = Duration.ofSeconds(60);
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_USERS = 4096;
     private static final Pattern NUMBER_AND_NAME = Pattern.compile("[=,]([0-9]{1,10})\\((.{0,256}?)\\)(?=[ ,]|$)");
     private static final Account ROOT = new Account("root", 0, Set.of());
@@ -34,18 +36,27 @@ public final class SystemAccounts {
         Optional<Account> known() {
             return answer.getNow(earlier);
         }
+
+        /** A slow lookup continues, and its answer counts as soon as it arrives. */
+        Optional<Account> await() {
+            long leftNanos = startNanos + MAX_WAIT.toNanos() - System.nanoTime();
+            return answer.copy()
+                    .completeOnTimeout(earlier, leftNanos, TimeUnit.NANOSECONDS)
+                    .join();
+        }
     }
 
     private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
 
     /**
-     * Returns the account with this name or number; empty if there is none. If a lookup fails, the last answer stays.
+     * Returns the account with this name or number; empty if there is none. Waits at most 3 s. If a lookup fails or
+     * takes longer, the last answer stays.
      */
     public Optional<Account> find(String user) {
         if (user.equals("0") || user.equals(ROOT.name())) {
             return Optional.of(ROOT);
         }
-        return lookUp(user).answer().join();
+        return lookUp(user).await();
     }
 
     /** Returns the last answer, and starts a lookup if one is due. */
@@ -77,7 +88,7 @@ public final class SystemAccounts {
                     "cannot look up user {}, trying again in 60 s: {}",
                     user,
                     failed.getMessage());
-            return last == null ? Optional.empty() : last.answer().getNow(Optional.empty());
+            return last == null ? Optional.empty() : last.known();
         }
     }
 
