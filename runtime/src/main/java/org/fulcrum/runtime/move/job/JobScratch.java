@@ -117,9 +117,8 @@ final class JobScratch {
             Optional<ScratchClaims.Claimant> sharer = Optional.empty();
             if (entry.type() != S_IFDIR) {
                 sharer = all.sharerOfFile(path, entry.size(), modifiedMillis, System.currentTimeMillis());
-            } else if (all.job().names().names(path)) {
-                sharer = all.sharerOfDirectory(path, agent.list(path, 2), modifiedMillis)
-                        .filter(_ -> !isCommonPlace(path, inventory));
+            } else if (all.mayBeShared(path, modifiedMillis) && !isCommonPlace(path, inventory)) {
+                sharer = all.sharerOfDirectory(path, agent.list(path, 2), modifiedMillis);
             }
             sharer.filter(_ -> agent.owns(path))
                     .ifPresent(

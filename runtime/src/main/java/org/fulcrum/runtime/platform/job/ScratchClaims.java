@@ -63,6 +63,11 @@ public record ScratchClaims(Claimant job, List<Claimant> neighbours) {
                         .findFirst();
     }
 
+    /** Returns whether the job and a running neighbour both name a path that has changed in their time. */
+    public boolean mayBeShared(String path, long modifiedMillis) {
+        return sharers(path, modifiedMillis).findAny().isPresent();
+    }
+
     private Stream<Claimant> sharers(String path, long modifiedMillis) {
         return neighbours.stream()
                 .filter(other -> other.runsHere && job.names.names(path) && other.names.names(path))
