@@ -68,18 +68,6 @@ source "$here/parts/power.sh"
 # shellcheck source=packaging/lab/parts/slurm.sh
 source "$here/parts/slurm.sh"
 
-find_java() {
-  local home=${FULCRUM_JAVA_HOME:-}
-  if [ -z "$home" ]; then
-    for home in "${JAVA_HOME:-}" /usr/lib/jvm/*; do
-      [ "$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release" 2>/dev/null || echo 0)" -ge 25 ] 2>/dev/null && break
-      home=
-    done
-  fi
-  [ -n "$home" ] || die 78 'requires JDK 25 or later; ./fulcrum build shows how to install it'
-  printf '%s\n' "$home/bin/java"
-}
-
 # Copies the programs that the nodes run. Otherwise, a build could replace them while a JVM is using them.
 copy_programs() {
   local java aot jar=$repository/runtime/target/fulcrum-runtime.jar
@@ -87,7 +75,8 @@ copy_programs() {
   cp "$here/rsh.py" "$state/bin/lab-rsh"
   cp "$here/debian-node.sh" "$state/bin/"
   if starts_runtimes; then
-    java=$(find_java)
+    [ -n "${FULCRUM_JAVA_HOME:-}" ] || die 78 'requires JDK 25 or later; ./fulcrum build shows how to install it'
+    java=$FULCRUM_JAVA_HOME/bin/java
     [ -e "$jar" ] || die 1 "$jar does not exist; run ./fulcrum build first"
     aot=$("$repository/packaging/train.sh" "$java" "$jar")
     cp -p "$jar" "$state/lib/" # with its time, because the caches belong to this jar

@@ -122,7 +122,7 @@ final class ChaosRun {
 
     /**
      * Returns true if the program was lost because its home runtime was killed during a read or write on a pipe or
-     * socket. Nobody can know then whether the call was executed (see docs/engineers/protocols.md). This loss is
+     * socket. Nobody can know then whether the call was executed (see docs/engineers/system-calls.md). This loss is
      * expected, and the home node logs it.
      */
     private boolean wasLostInCall(LabNode home, int pid, Map<String, Integer> killsBefore) {
