@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.fulcrum.lab.LabPool;
 import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.Waits;
 import org.fulcrum.lab.fault.FaultTable.Fault;
 import org.fulcrum.runtime.move.steps.FaultPoint;
 import org.fulcrum.testing.SecondTier;
@@ -104,9 +106,15 @@ class FaultTableTest {
                 }
                 if (node.equals("lost")) {
                     assertEquals("status 137", counter.awaitExitStatus());
-                    assertEquals(
-                            "LOST",
-                            counter.processInfo().orElseThrow().get("residency").getAsString());
+                    // The node reports the loss after it has killed the deputy.
+                    Waits.until(
+                            cell + ": the program is listed as lost",
+                            Duration.ofSeconds(30),
+                            () -> counter.processInfo()
+                                    .filter(row ->
+                                            row.get("residency").getAsString().equals("LOST"))
+                                    .isPresent(),
+                            () -> counter.processInfo().toString());
                 } else {
                     assertRunsOn(counter, node, cell + ": " + scene.answerText());
                 }
