@@ -39,6 +39,14 @@ groups:
           summary: "{{ $labels.instance }} has lost jobs."
           description: "`fulcrum jobs --state lost` names the jobs. Their owners must start them again."
 
+      - alert: FulcrumJobStoredLong
+        expr: fulcrum_jobs_stored_oldest_seconds > 30 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sees a job that has been stored for more than 30 days."
+          description: "`fulcrum jobs --state stored` names the jobs. Resume them, or end them with `fulcrum kill`."
+
       - alert: FulcrumNodeNotResponding
         expr: fulcrum_nodes_not_responding > 0
         for: 30s

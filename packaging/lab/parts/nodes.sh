@@ -22,6 +22,7 @@ make_keys() {
 
 write_properties() { # NODE NUMBER
   [ ! -d "$state/keys" ] || cp -p "$state/keys/$(site_of "$1").key" "$state/$1/cluster.key"
+  install -d -m 1777 "$state/checkpoints/$(site_of "$1")"
   cat >"$state/$1/node.properties" <<TEXT
 node.name=$1
 bind.address=$(address "$2")
@@ -34,6 +35,7 @@ run.accept=all
 cluster.key=$state/$1/cluster.key
 tls.sites=$state/keys
 state.directory=$state/$1/state
+checkpoint.directory=$state/checkpoints/$(site_of "$1")
 automation=$automation
 warm.up=${FULCRUM_LAB_WARM_UP:-yes}
 TEXT

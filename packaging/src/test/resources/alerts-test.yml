@@ -20,6 +20,8 @@ tests:
       - {series: 'fulcrum_node_info{job="fulcrum",instance="good",site="a"}', values: '1+0x60'}
       - {series: 'fulcrum_nodes{job="fulcrum",instance="bad",state="open"}', values: '1+0x60'}
       - {series: 'fulcrum_nodes{job="fulcrum",instance="good",state="open"}', values: '2+0x60'}
+      - {series: 'fulcrum_jobs_stored_oldest_seconds{job="fulcrum",instance="bad"}', values: '2600000+0x60'}
+      - {series: 'fulcrum_jobs_stored_oldest_seconds{job="fulcrum",instance="good"}', values: '2500000+0x60'}
       - {series: 'fulcrum_gossip_age_seconds{job="fulcrum",instance="bad"}', values: '40+0x60'}
       - {series: 'fulcrum_gossip_age_seconds{job="fulcrum",instance="good"}', values: '2+0x60'}
       - {series: 'fulcrum_moves_total{job="fulcrum",instance="bad",result="rolled_back"}', values: '0+1x60'}
@@ -37,7 +39,7 @@ tests:
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertstate="firing"})
         eval_time: 50m
-        exp_samples: [{labels: '{instance="bad"}', value: 12}]
+        exp_samples: [{labels: '{instance="bad"}', value: 13}]
   - name: a loss that the node has found at its start fires for 15 minutes
     interval: 1m
     input_series:

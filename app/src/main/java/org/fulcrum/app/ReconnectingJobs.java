@@ -29,18 +29,34 @@ record ReconnectingJobs(ReconnectingConnection connections) implements Jobs {
     }
 
     @Override
+    public CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
+        return connections.ask(connection -> connection.jobs().hibernate(job, nohup));
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles) {
+        return connections.ask(connection -> connection.jobs().resume(job, acceptsChangedFiles));
+    }
+
+    @Override
+    public CompletableFuture<String> cancelResume(String node, String id) {
+        return connections.ask(connection -> connection.jobs().cancelResume(node, id));
+    }
+
+    @Override
     public CompletableFuture<Integer> signal(JobKey job, int signal) {
         return connections.ask(connection -> connection.jobs().signal(job, signal));
     }
 
     @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node) {
-        return connections.ask(connection -> connection.jobs().planDrain(node));
+    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates) {
+        return connections.ask(connection -> connection.jobs().planDrain(node, hibernates));
     }
 
     @Override
-    public CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds) {
-        return connections.ask(connection -> connection.jobs().drain(node, reason, deadlineSeconds));
+    public CompletableFuture<NodeAvailability> drain(
+            String node, String reason, int deadlineSeconds, boolean hibernates) {
+        return connections.ask(connection -> connection.jobs().drain(node, reason, deadlineSeconds, hibernates));
     }
 
     @Override

@@ -271,6 +271,11 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
     }
 
     @Override
+    public void showStoredJobs() {
+        showPrograms("stored");
+    }
+
+    @Override
     public void showDrain(String name) {
         drains.drain(name);
     }

@@ -64,6 +64,14 @@ final class Benches {
                     "whole jobs: speed at a new home, the pause, and drains of small and of large jobs",
                     JobBench::measure),
             new NamedBench(
+                    "job-pause",
+                    "the pauses of small jobs, for a comparison with another commit",
+                    nodes -> JobBench.pauses()),
+            new NamedBench(
+                    "images",
+                    "hibernation and resume of 1 GiB, and the move of a pool whose workers share 1 GiB",
+                    nodes -> ImageBench.measure()),
+            new NamedBench(
                     "live", "moves that copy the memory while the program runs; needs 17 GiB", LiveBench::measure),
             new NamedBench(
                     "console",

@@ -34,12 +34,27 @@ final class JobBench {
         this.lab = lab;
     }
 
+    private static JobBench afterWarmUp(Lab lab) throws IOException, InterruptedException {
+        for (String node : List.of("n1", "n2", "n3")) {
+            new RuntimeUsage(lab, node).awaitWarmUp();
+        }
+        return new JobBench(lab);
+    }
+
+    static List<Measurement> pauses() throws IOException, InterruptedException {
+        try (Lab lab = Lab.up("bench-job-pause", 3)) {
+            double[][] millis = afterWarmUp(lab).pausesOfEightAndOne();
+            return List.of(
+                    Measurement.withoutBaseline(
+                            "pause of a job of 8 small processes", "ms", new Samples(millis[0]), Goal.none()),
+                    Measurement.withoutBaseline(
+                            "pause of a job of one process", "ms", new Samples(millis[1]), Goal.none()));
+        }
+    }
+
     static List<Measurement> measure(NodeBenches nodes) throws IOException, InterruptedException {
         try (Lab lab = Lab.up("bench-jobs", 3)) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                new RuntimeUsage(lab, node).awaitWarmUp();
-            }
-            JobBench bench = new JobBench(lab);
+            JobBench bench = afterWarmUp(lab);
             List<Measurement> rows = new ArrayList<>(bench.speeds());
             rows.add(bench.pause());
             rows.add(bench.drainOfLargeJobs(nodes));
@@ -116,6 +131,17 @@ final class JobBench {
     }
 
     private Measurement pause() throws IOException {
+        double[][] millis = pausesOfEightAndOne();
+        return Measurement.withBaseline(
+                "pause of a job of 8 small processes",
+                "ms",
+                millis[0],
+                "a job of one process",
+                millis[1],
+                Goal.atMost(4));
+    }
+
+    private double[][] pausesOfEightAndOne() throws IOException {
         String eight = id(start("n2", "eight", 8));
         String one = id(start("n2", "one", 1));
         double[] values = new double[SAMPLES];
@@ -125,8 +151,7 @@ final class JobBench {
             values[i] = move(eight, node);
             baseline[i] = move(one, node);
         }
-        return Measurement.withBaseline(
-                "pause of a job of 8 small processes", "ms", values, "a job of one process", baseline, Goal.atMost(4));
+        return new double[][] {values, baseline};
     }
 
     private Measurement drainOfLargeJobs(NodeBenches nodes) throws IOException {

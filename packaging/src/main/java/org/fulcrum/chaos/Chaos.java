@@ -65,7 +65,7 @@ public final class Chaos {
               --moves N      number of moves that must succeed, default %d
               --faults       pause and kill runtimes; cut links, let them flap, and drop packets in one direction
               --sites        make n1 and n2 one site, and n3 another
-              --jobs         move whole jobs; --faults then cuts the power of both machines at each fault point
+              --jobs         move and hibernate whole jobs; --faults then cuts the power of each machine at each fault point
               --config LINE  add KEY=VALUE to the configuration of all nodes, or 'NODE: KEY=VALUE' to that of one
               --vm           run n3 as a virtual machine with Debian's kernel and a basic processor; ten times slower
               --seed S       repeat the random choices of an earlier run; by default, the seed is new and is printed

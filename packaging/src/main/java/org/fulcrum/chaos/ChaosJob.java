@@ -104,6 +104,23 @@ final class ChaosJob {
         }
     }
 
+    /** Orders the hibernation of the job, and returns the cause of its failure. */
+    Optional<String> hibernate() {
+        return order(home, "hibernate", id);
+    }
+
+    /** Orders a stored job to resume, and returns the cause of a failure. */
+    Optional<String> resume(String target) {
+        Optional<String> failure = order(target, "resume", id, target);
+        home = failure.isEmpty() ? target : home;
+        return failure;
+    }
+
+    private Optional<String> order(String node, String... words) {
+        Lab.CommandResult result = lab.fulcrum(node, words);
+        return Optional.of(result.errors()).filter(_ -> result.status() != 0);
+    }
+
     /** Waits until the job has written a further number, or an error. */
     void awaitProgress() {
         int before = lines("numbers").size();
@@ -115,17 +132,23 @@ final class ChaosJob {
 
     /** Waits until the job is listed with a state and a home. */
     void await(String state, String node) {
+        awaitListed(node, state + " on " + node);
+        home = node;
+    }
+
+    /** Waits until a node lists the job as stored. */
+    void awaitStored(String node) {
+        awaitListed(node, "stored on ");
+    }
+
+    private void awaitListed(String node, String expected) {
         Supplier<List<String>> listed = () -> lab.json(node, "jobs").getAsJsonArray().asList().stream()
                 .map(JsonElement::getAsJsonObject)
                 .filter(job -> job.get("id").getAsString().equals(id))
                 .map(job -> job.get("state").getAsString() + " on "
                         + job.get("home").getAsString())
                 .toList();
-        ChaosLab.await(
-                "job " + id + " is " + state + " on " + node,
-                () -> listed.get().contains(state + " on " + node),
-                listed::get);
-        home = node;
+        ChaosLab.await("job " + id + " is " + expected, () -> listed.get().contains(expected), listed::get);
     }
 
     /** Lets the job end. Returns what is wrong with its result. */

@@ -10,14 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
-import org.fulcrum.runtime.move.job.JobFaultPoint;
 
 /** One chaos run with whole jobs. With faults, each machine of a move loses its power at each fault point. */
 final class JobChaos {
@@ -25,8 +21,8 @@ final class JobChaos {
     private static final int MEAN_ROUNDS = 12;
 
     private static final int MAX_ROUNDS_WITHOUT_MOVE = 100;
-    private static final Set<JobFaultPoint> AT_NEW_HOME =
-            Set.of(JobFaultPoint.JOB_FILES_CREATED, JobFaultPoint.JOB_PREPARED, JobFaultPoint.JOB_RUNNING);
+    /** One of this many moves goes through the checkpoint directory. */
+    private static final int MOVES_PER_HIBERNATION = 3;
 
     private final Lab lab;
     private final ChaosOptions options;
@@ -37,13 +33,6 @@ final class JobChaos {
     /** The kinds that start next. The kind of an ended job goes to the end. */
     private final Queue<JobKind> nextKinds = new ArrayDeque<>();
 
-    private record PowerCut(JobFaultPoint point, boolean hitsNewHome) {
-        /** Returns whether the job belongs to the new home afterwards. */
-        boolean completesMove() {
-            return point.compareTo(hitsNewHome ? JobFaultPoint.JOB_RUNNING : JobFaultPoint.JOB_HANDED_OVER) >= 0;
-        }
-    }
-
     JobChaos(Lab lab, ChaosOptions options) {
         this.lab = lab;
         this.options = options;
@@ -52,10 +41,7 @@ final class JobChaos {
 
     Tally runAll() {
         System.err.println("chaos: seed " + options.seed());
-        List<PowerCut> cuts = Stream.of(JobFaultPoint.values())
-                .filter(_ -> options.faults())
-                .flatMap(point -> Stream.of(new PowerCut(point, false), new PowerCut(point, true)))
-                .collect(Collectors.toCollection(ArrayList::new));
+        List<PowerCut> cuts = new ArrayList<>(options.faults() ? PowerCut.all() : List.of());
         Collections.shuffle(cuts, random);
         try {
             for (int i = 0; i < cuts.size(); i++) {
@@ -101,7 +87,8 @@ final class JobChaos {
             jobs.stream()
                     .map(job -> {
                         String target = otherThan(job.home());
-                        return start(() -> move(job, target));
+                        boolean hibernates = random.nextInt(MOVES_PER_HIBERNATION) == 0;
+                        return start(() -> move(job, target, hibernates));
                     })
                     .toList()
                     .forEach(CompletableFuture::join);
@@ -125,12 +112,27 @@ final class JobChaos {
         nextKinds.add(job.kind());
     }
 
-    private boolean move(ChaosJob job, String target) {
-        Optional<String> failure = job.move(target);
+    private boolean move(ChaosJob job, String target, boolean hibernates) {
+        Optional<String> failure = hibernates ? job.hibernate() : job.move(target);
+        if (hibernates && failure.isEmpty()) {
+            resume(job, target);
+            tally.countHibernation();
+        }
         String name = job.kind().label();
         failure.ifPresentOrElse(cause -> tally.addFailedMoves(name, List.of(cause)), () -> tally.countMove(name));
         job.awaitProgress();
         return failure.isEmpty();
+    }
+
+    private void resume(ChaosJob job, String target) {
+        ChaosLab.await(
+                "a stored job resumes",
+                () -> {
+                    Optional<String> failure = job.resume(target);
+                    tally.addFailedMoves(job.kind().label(), failure.stream().toList());
+                    return failure.isEmpty();
+                },
+                () -> job.resume(target));
     }
 
     private void cause(PowerCut cut) throws IOException {
@@ -140,15 +142,23 @@ final class JobChaos {
         String to = otherThan(from);
         String third = otherThan(from, to);
         String victim = cut.hitsNewHome() ? to : from;
-        String waiting = AT_NEW_HOME.contains(cut.point()) ? to : from;
-        System.err.println(
-                "chaos: " + victim + " loses its power at " + cut.point() + " of a move from " + from + " to " + to);
+        String waiting = cut.isAtNewHome() ? to : from;
+        System.err.println("chaos: " + victim + " loses its power at " + cut.point() + " of a " + cut.way() + " from "
+                + from + " to " + to);
         jobs.stream()
                 .filter(other -> other.home().equals(victim))
-                .forEach(other -> ChaosLab.await("a job leaves " + victim, () -> move(other, third), other::home));
+                .forEach(other ->
+                        ChaosLab.await("a job leaves " + victim, () -> move(other, third, false), other::home));
+        if (cut.way() == PowerCut.Way.RESUME) {
+            ChaosLab.await("a job hibernates", () -> job.hibernate().isEmpty(), job::home);
+        }
         NodeRuntime runtime = new NodeRuntime(lab, waiting, ChaosLab.NODE_TIMEOUT);
         runtime.setFaultPoint(cut.point().name(), "hold");
-        CompletableFuture<Optional<String>> order = start(() -> job.move(to));
+        CompletableFuture<Optional<String>> order = start(() -> switch (cut.way()) {
+            case MOVE -> job.move(to);
+            case HIBERNATION -> job.hibernate();
+            case RESUME -> job.resume(to);
+        });
         Path held = runtime.heldFile();
         ChaosLab.await("the move reaches " + cut.point(), () -> Files.exists(held), order::toString);
         lab.off(victim);
@@ -161,7 +171,11 @@ final class JobChaos {
         new NodeRuntime(lab, victim, ChaosLab.NODE_TIMEOUT).awaitConnected(third, cut.hitsNewHome() ? from : to);
         order.join();
         tally.countFault("power cut");
-        String home = cut.completesMove() ? to : from;
+        if (cut.leavesJobStored()) {
+            job.awaitStored(third);
+            resume(job, third);
+        }
+        String home = cut.leavesJobStored() ? third : cut.completesMove() ? to : from;
         job.await(home.equals(victim) ? "lost" : "running", home);
         if (home.equals(victim)) {
             String name = job.kind().label();

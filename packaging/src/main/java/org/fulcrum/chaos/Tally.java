@@ -21,6 +21,7 @@ final class Tally {
     private final long startNanos = System.nanoTime();
     private int moves;
     private int cancellations;
+    private int hibernations;
 
     /** Counters of one program. */
     private static final class Row {
@@ -35,6 +36,11 @@ final class Tally {
     synchronized void countMove(String program) {
         moves++;
         row(program).moves++;
+    }
+
+    /** Counts that a move has gone through the checkpoint directory. */
+    synchronized void countHibernation() {
+        hibernations++;
     }
 
     /** Counts moves that were cancelled on purpose. */
@@ -135,6 +141,9 @@ final class Tally {
                 cancellations,
                 failedMoves.size(),
                 divergences.size()));
+        if (hibernations > 0) {
+            out.append(hibernations).append(" of the moves were a hibernation and a resume.\n");
+        }
         if (!faults.isEmpty()) {
             out.append("Faults: ").append(faults).append(".\n");
         }
@@ -151,6 +160,7 @@ final class Tally {
         all.put("seed", options.seed());
         all.put("moves", moves);
         all.put("cancelledMoves", cancellations);
+        all.put("hibernations", hibernations);
         all.put("faults", faults);
         all.put("programs", rows);
         all.put("failedMoves", failedMoves);

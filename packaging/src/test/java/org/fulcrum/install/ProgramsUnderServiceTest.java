@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SecondTier
 @Tag("lab")
 @Tag("packaging.service")
-@Tag("runtime.job")
+@Tag("runtime.remotestart")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @ToleratesLoad
 @Tag("lab")
-@Tag("runtime.job")
+@Tag("runtime.remotestart")
 @Tag("native-btl.job")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.runtime.input.file.ConfigKeys;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.node.cli.CommandTree;
-import org.fulcrum.runtime.platform.job.Obstacle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,8 +121,8 @@ class ReferenceTest {
         "threads, move.rules.Limits, MAX_THREADS",
         "mappings, move.rules.Limits, MAX_MAPPINGS",
         "separate ranges of changed pages, move.rules.Limits, MAX_PAGE_RUNS",
-        "processes, move.job.JobExamination, MAX_PROCESSES",
-        "entries in scratch directories, linux.inventory.ScratchListing, MAX_ENTRIES"
+        "processes, job.move.JobPreflight, MAX_PROCESSES",
+        "entries in scratch directories, job.scratch.ScratchListing, MAX_ENTRIES"
     })
     void limitHasTheValueOfTheCode(String limit, String className, String field) throws Exception {
         String row = String.format(Locale.ROOT, "| %s | %,d", limit, ((Number) constant(className, field)).longValue());

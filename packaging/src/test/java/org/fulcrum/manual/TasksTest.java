@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.runtime.move.job.JobFaultPoint;
+import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterEach;

@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.image.NumberedCodec;
 import org.slf4j.Logger;
 import org.slf4j.Marker;
 
@@ -99,6 +101,8 @@ class ArchitectureTest {
             .resideInAPackage(ALL_PACKAGES)
             .and()
             .resideOutsideOfPackage(RUNTIME + "cluster..")
+            .and()
+            .doNotBelongToAnyOf(NumberedCodec.class)
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.jgroups..", "com.esotericsoftware..")
@@ -118,11 +122,52 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ENGINE_USES_NEITHER_CLUSTER_NOR_NODE = noClasses()
             .that()
-            .resideInAnyPackage(RUNTIME + "move..", RUNTIME + "home..", RUNTIME + "guest..", RUNTIME + "linux..")
+            .resideInAnyPackage(
+                    RUNTIME + "move..", RUNTIME + "home..", RUNTIME + "guest..", RUNTIME + "linux..", RUNTIME + "job..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(RUNTIME + "cluster..", RUNTIME + "node..", RUNTIME + "sim..")
             .because("the engine reaches other nodes through the interface Peers, which node connects to cluster");
+
+    @ArchTest
+    static final ArchRule SAVING_A_JOB_DOES_NOT_KNOW_ITS_DESTINATION = noClasses()
+            .that()
+            .resideInAPackage(RUNTIME + "job..")
+            .and()
+            .resideOutsideOfPackages(RUNTIME + "job.move..", RUNTIME + "job.service..", RUNTIME + "job.store..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    RUNTIME + "job.move..",
+                    RUNTIME + "job.service..",
+                    RUNTIME + "job.store..",
+                    RUNTIME + "core.residency..")
+            .because(
+                    "a frozen job writes an image, and a builder reads one, without a second node and without a commit");
+
+    @ArchTest
+    static final ArchRule JOBS_DO_NOT_KNOW_SLURM = noClasses()
+            .that()
+            .resideInAPackage(RUNTIME + "job..")
+            .and()
+            .doNotBelongToAnyOf(Job.class)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("..slurm..")
+            .orShould()
+            .callMethod(Job.class, "isOfSlurm")
+            .orShould()
+            .callMethod(Job.class, "slurmId")
+            .because("a batch system takes part through JobParticipant");
+
+    @ArchTest
+    static final ArchRule KINDS_OF_STATE_DO_NOT_KNOW_THE_IMAGE = noClasses()
+            .that()
+            .resideInAnyPackage(RUNTIME + "job.holding..", RUNTIME + "job.ipc..", RUNTIME + "job.family..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(RUNTIME + "job.examination..", RUNTIME + "job.image..", RUNTIME + "job.copy..")
+            .because("each kind has its record, its check, its reading and its rebuilding, and nothing else");
 
     @ArchTest
     static final ArchRule CLUSTER_DOES_NOT_USE_LINUX_OR_ENGINE = noClasses()

@@ -42,7 +42,8 @@ public final class ScriptedArchive implements Archive {
                 "leaves a crowded node",
                 ClusterEvent.Result.DONE,
                 "moved from n1 to " + to,
-                List.of());
+                List.of(),
+                "");
     }
 
     /** Returns the death of a node, some seconds before {@link Samples#TAKEN_AT}. */
@@ -60,7 +61,8 @@ public final class ScriptedArchive implements Archive {
                 "",
                 ClusterEvent.Result.LOST,
                 node + " went silent",
-                List.of());
+                List.of(),
+                "");
     }
 
     @Override

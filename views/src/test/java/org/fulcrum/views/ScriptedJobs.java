@@ -1,5 +1,6 @@
 package org.fulcrum.views;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -74,6 +75,22 @@ public final class ScriptedJobs implements Jobs {
                 List.of());
     }
 
+    /** Returns a stored job of the user ada, as a node reports it. */
+    public static JobSnapshot stored(String id, String node, Instant since) {
+        return new JobSnapshot(
+                new JobKey(id, node, 0),
+                "pool",
+                "stored",
+                "ada",
+                "python3 pool.py",
+                List.of(),
+                since.minusSeconds(60),
+                Optional.empty(),
+                "",
+                List.of(),
+                Optional.of(new JobSnapshot.Image(since, 3 << 20, false)));
+    }
+
     /** Returns the index of a snapshot with some jobs, as a user with a role sees it. */
     public static SnapshotIndex index(ClusterSnapshot snapshot, String role, JobSnapshot... jobs) {
         Map<String, HomeJobs> byHome = new HashMap<>();
@@ -110,18 +127,34 @@ public final class ScriptedJobs implements Jobs {
     }
 
     @Override
+    public CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
+        return ask("hibernate " + job.id() + (nohup ? " nohup" : ""), MoveResult.class);
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles) {
+        return ask("resume " + job.id() + (acceptsChangedFiles ? " force" : ""), MoveResult.class);
+    }
+
+    @Override
+    public CompletableFuture<String> cancelResume(String node, String id) {
+        return ask("cancel " + id + " " + node, String.class);
+    }
+
+    @Override
     public CompletableFuture<Integer> signal(JobKey job, int signal) {
         return ask("signal " + job.id() + " " + signal, Integer.class);
     }
 
     @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node) {
-        return ask("plan " + node, SwitchOffPlan.class);
+    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates) {
+        return ask("plan " + node + (hibernates ? " hibernate" : ""), SwitchOffPlan.class);
     }
 
     @Override
-    public CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds) {
-        return ask("drain " + node + " " + deadlineSeconds, NodeAvailability.class);
+    public CompletableFuture<NodeAvailability> drain(
+            String node, String reason, int deadlineSeconds, boolean hibernates) {
+        return ask("drain " + node + " " + deadlineSeconds + (hibernates ? " hibernate" : ""), NodeAvailability.class);
     }
 
     @Override

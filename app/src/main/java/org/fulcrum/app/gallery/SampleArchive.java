@@ -107,7 +107,8 @@ final class SampleArchive implements Archive {
                     refused
                             ? "refused: the target has too little memory"
                             : Formats.result(new MoveResult.Moved(GeneratedCluster.cost(key, cluster.name(3 + i % 5)))),
-                    List.of()));
+                    List.of(),
+                    ""));
         }
         for (NodeLoss loss : now.losses()) {
             events.add(new ClusterEvent(
@@ -123,7 +124,8 @@ final class SampleArchive implements Archive {
                     "",
                     ClusterEvent.Result.LOST,
                     loss.node() + " died",
-                    List.of()));
+                    List.of(),
+                    ""));
             loss.programs()
                     .forEach(program -> events.add(new ClusterEvent(
                             at(loss.since()),
@@ -138,7 +140,8 @@ final class SampleArchive implements Archive {
                             "",
                             ClusterEvent.Result.LOST,
                             "lost with " + loss.node(),
-                            List.of())));
+                            List.of(),
+                            "")));
         }
         events.add(new ClusterEvent(
                 at(now.takenAt().minusSeconds(120)),
@@ -153,7 +156,8 @@ final class SampleArchive implements Archive {
                 "new memory",
                 ClusterEvent.Result.DONE,
                 "drain ordered",
-                List.of()));
+                List.of(),
+                ""));
         events.removeIf(event -> event.time().toInstant().isBefore(since));
         return CompletableFuture.completedFuture(new EventList(events, List.of(), false));
     }

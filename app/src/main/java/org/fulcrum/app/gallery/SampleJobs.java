@@ -110,7 +110,7 @@ final class SampleJobs implements Jobs {
     }
 
     @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node) {
+    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates) {
         List<SwitchOffPlan.Step> steps = byHome.getOrDefault(node, List.of()).stream()
                 .map(job -> new SwitchOffPlan.Step(
                         job.key().id(),
@@ -141,12 +141,28 @@ final class SampleJobs implements Jobs {
     }
 
     @Override
+    public CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
+        return SampleOperator.refuse();
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles) {
+        return SampleOperator.refuse();
+    }
+
+    @Override
+    public CompletableFuture<String> cancelResume(String node, String id) {
+        return SampleOperator.refuse();
+    }
+
+    @Override
     public CompletableFuture<Integer> signal(JobKey job, int signal) {
         return SampleOperator.refuse();
     }
 
     @Override
-    public CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds) {
+    public CompletableFuture<NodeAvailability> drain(
+            String node, String reason, int deadlineSeconds, boolean hibernates) {
         return SampleOperator.refuse();
     }
 

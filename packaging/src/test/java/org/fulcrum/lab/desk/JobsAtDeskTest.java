@@ -296,4 +296,36 @@ class JobsAtDeskTest {
             assertFalse(lab.fulcrum("n1", "events", "--audit").text().contains("vera"));
         }
     }
+
+    @Test
+    void jobHibernatesAndResumesOnItsPage() {
+        try (Lab lab = Lab.up("t-store-desk", 2);
+                ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
+            String pool = "#job-" + start(lab, "n2", "pool", POOL);
+            console.type(pool, "I");
+
+            console.press("#job-hibernate");
+            console.read("#job-facts", "stored since");
+            assertEquals("stored", value(lab, "pool", "state"));
+            picture(console, "job-stored");
+            console.press("#job-resume");
+            console.read("#job-state", "running");
+            console.press("#job-close");
+
+            String home = value(lab, "pool", "home");
+            lab.fulcrum("n1", "cordon", home.equals("n1") ? "n2" : "n1").requireSuccess();
+            console.type("#card-" + home, "P");
+            console.read("#maintenance-verdict", "1 obstacle");
+            console.press("#maintenance-hibernate");
+            console.read("#maintenance-verdict", "will not be needed");
+            picture(console, "job-to-storage");
+            console.press("#maintenance-confirm");
+            console.read("#maintenance-verdict", "can be switched off");
+            console.press("#maintenance-close");
+            console.press("#screen-programs");
+            console.read("#process-count", "1 job");
+            picture(console, "stored-row");
+            assertEquals("stored", value(lab, "pool", "state"));
+        }
+    }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
+@Tag("runtime.job")
 @Tag("runtime.move")
 @Tag("runtime.linux")
 @Tag("native-btl.keeper")

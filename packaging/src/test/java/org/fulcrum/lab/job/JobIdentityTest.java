@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(SharedLab.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
+@Tag("runtime.job")
 @Tag("runtime.move")
 @Tag("runtime.linux")
 @Tag("runtime.node.jobs")

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(SharedLab.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
+@Tag("runtime.job")
 @Tag("runtime.move")
 @Tag("runtime.linux")
 @Tag("native-btl.keeper")
@@ -49,7 +50,22 @@ class JobMoveTest {
             job.moveTo("n2");
             job.moveTo("n3");
             assertEquals("3\nn3\n", job.finish().text(), () -> job.text("out"));
-            assertEquals("16 checks on n3", job.text("out"));
+            assertEquals("25 checks on n3", job.text("out"));
+        }
+    }
+
+    @Test
+    void jobKeepsEverythingThatItHoldsWhileItIsStored() throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                "$JOB >out 2>&1; echo $?; cat /tmp/result",
+                "/usr/bin/python3 holdings.py; s=$?; hostname >/tmp/result; exit $s")) {
+            job.order("hibernate").requireSuccess();
+            job.awaitState("stored");
+            job.order("resume", "n2").requireSuccess();
+
+            assertEquals("3\nn2\n", job.finish().text(), () -> job.text("out"));
+            assertEquals("25 checks on n2", job.text("out"));
         }
     }
 
@@ -59,7 +75,7 @@ class JobMoveTest {
         try (ScriptJob job = new ScriptJob(lab, "/usr/bin/python3 holdings.py")) {
             List.of("n2", "n1", "n2", "n1").forEach(job::moveTo);
             assertEquals(3, job.finish().status(), () -> job.text("out"));
-            assertEquals("16 checks on n1", job.text("out"));
+            assertEquals("25 checks on n1", job.text("out"));
             for (String node : List.of("n1", "n2")) {
                 Supplier<String> rest = () -> lab.exec(
                                 node,
@@ -143,12 +159,13 @@ class JobMoveTest {
     @Test
     void explainNamesAShortLivedStateThatLasts() throws IOException {
         String script = "/usr/bin/python3 -c \"import os, socket;"
-                + " a, b = socket.socketpair(type=socket.SOCK_DGRAM); a.send(b'x'); os.system('" + ScriptJob.PAUSE
+                + " a = socket.socket(type=socket.SOCK_DGRAM); a.bind(('127.0.0.1', 0)); a.sendto(b'x', a.getsockname()); os.system('"
+                + ScriptJob.PAUSE
                 + "')\"";
         try (ScriptJob job = new ScriptJob(lab, script)) {
             String verdict = job.explain("n2").text();
 
-            assertTrue(verdict.contains("job-busy") && verdict.contains("unread messages"), verdict);
+            assertTrue(verdict.contains("job-busy") && verdict.contains("unread datagrams"), verdict);
             assertEquals(1, job.migrate("n2").status());
             job.finish().requireSuccess();
         }
@@ -187,11 +204,10 @@ class JobMoveTest {
                 ScriptJob reader = new ScriptJob(
                         lab,
                         "perl -e 'shmread(" + first.text("id") + ", $_, 0, 1); system(q(" + ScriptJob.PAUSE + "))'")) {
-            String ofFirst = first.migrate("n2").errors();
-            assertTrue(ofFirst.contains("System V semaphore set"), ofFirst);
             String ofReader = reader.migrate("n2").errors();
             assertTrue(ofReader.contains("outside the job owns or uses System V segment"), ofReader);
             unrelated.moveTo("n2");
+
             for (ScriptJob job : List.of(unrelated, reader, first)) {
                 job.finish().requireSuccess();
             }
@@ -205,8 +221,7 @@ class JobMoveTest {
             unshare --user --map-current-user $JOB     # true                          # namespaces
             flock lock $JOB                            # true                          # has a lock that a process outside
             exec 7>shared; $JOB                        # true                          # descriptor 7
-            $JOB                                       # exec 7>/dev/udp/127.0.0.1/9   # neither a Unix socket
-            $JOB                                       # q=$(ipcmk -Q); trap "ipcrm -q ${q/*:}" EXIT # message queue
+            $JOB                                       # exec 7>/dev/udp/127.0.0.1/9   # connected UDP socket
             $JOB                                       # d=$(mktemp -d); touch $d/f; chmod 0 $d; trap "chmod 700 $d" EXIT # may not search
             """)
     void jobThatCannotMoveContinuesAtHome(String call, String preparation, String cause) throws IOException {

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
+@Tag("runtime.job")
 @Tag("runtime.move")
 @Tag("runtime.linux")
 @Tag("native-btl.keeper")

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.testing.SecondTier;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @SecondTier
 @ToleratesLoad
 @Tag("lab")
+@Tag("runtime.job")
 @Tag("runtime.move")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class JobsOnGlusterTest {
@@ -52,7 +54,8 @@ class JobsOnGlusterTest {
 
     @Test
     void jobReadsWhatItHasWrittenOnTheOtherNode() throws IOException {
-        try (Lab lab = Lab.up("t-job-gluster", 3)) {
+        try (Lab lab = Lab.up(
+                "t-job-gluster", 3, Map.of(), List.of("n1: " + SharedFilesJob.STORE, "n2: " + SharedFilesJob.STORE))) {
             Path brick = Files.createDirectory(lab.stateDirectory().resolve("brick"));
             start(lab, "n3", SERVER.replace("BRICK", brick.toString()), "glusterfsd");
             for (String node : List.of("n1", "n2")) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /** Moves a job between two clients of NFS. Each client is a virtual machine with Debian's kernel. */
 @SecondTier
 @Tag("lab")
+@Tag("runtime.job")
 @Tag("runtime.move")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class JobsOnNfsTest {
@@ -58,7 +59,11 @@ class JobsOnNfsTest {
                 "--config",
                 "n1: speed=1",
                 "--config",
-                "n2: speed=1")) {
+                "n2: speed=1",
+                "--config",
+                "n1: " + SharedFilesJob.STORE,
+                "--config",
+                "n2: " + SharedFilesJob.STORE)) {
             run(lab, "n1", SERVER + CLIENT);
             run(lab, "n2", CLIENT);
             SharedFilesJob.assertRightResults(lab, 3);

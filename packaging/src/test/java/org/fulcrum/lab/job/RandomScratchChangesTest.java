@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(SharedLab.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
+@Tag("runtime.job")
 @Tag("runtime.move")
 @Tag("runtime.linux")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -125,6 +125,12 @@ final class ScriptJob implements AutoCloseable {
                         .toArray(String[]::new));
     }
 
+    /** Lets n3 run a verb for this job. */
+    Lab.CommandResult order(String verb, String... words) {
+        return lab.fulcrum(
+                "n3", Stream.concat(Stream.of(verb, id), Stream.of(words)).toArray(String[]::new));
+    }
+
     Lab.CommandResult explain(String node) {
         return lab.exec("n3", TIMEOUT, "fulcrum", "explain", "--job", id, node);
     }

@@ -10,12 +10,17 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import org.fulcrum.lab.Lab;
 
-/** Moves {@code shared_files.py} between n1 and n2, which have a network file system at {@code /mnt}. */
+/**
+ * Moves {@code shared_files.py} between n1 and n2, which have a network file system at {@code /mnt}. Each third move is
+ * a hibernation there.
+ */
 final class SharedFilesJob {
     /** The job's directory is closed to other users, and contains the job's output. */
     private static final String CALL = """
             export CONTROL=$PWD; mkdir -m 700 /mnt/job; cp job.sh /mnt/job; cd /mnt/job; \
             $JOB >out 2>&1; status=$?; cp out $CONTROL; exit $status""";
+
+    static final String STORE = "checkpoint.directory=/mnt/store";
 
     private SharedFilesJob() {}
 
@@ -24,11 +29,18 @@ final class SharedFilesJob {
         try (InputStream text = Objects.requireNonNull(SharedFilesJob.class.getResourceAsStream("shared_files.py"))) {
             Files.copy(text, program);
         }
+        lab.exec("n1", "mkdir", "-m", "1777", "/mnt/store").requireSuccess();
         StringJoiner visits = new StringJoiner("\n");
         try (ScriptJob job = new ScriptJob(lab, CALL, "exec /usr/bin/python3 " + program + " $CONTROL " + moves)) {
             for (int visit = 0; visit < moves; visit++) {
                 job.await(visit == 0 ? "ready" : "ready" + visit);
-                job.moveTo(visit % 2 == 0 ? "n2" : "n1");
+                String target = visit % 2 == 0 ? "n2" : "n1";
+                if (visit % 3 == 1) {
+                    lab.exec("n1", "fulcrum", "hibernate", job.id()).requireSuccess();
+                    lab.exec("n1", "fulcrum", "resume", job.id(), target).requireSuccess();
+                } else {
+                    job.moveTo(target);
+                }
                 visits.add((visit % 2 == 0 ? "n1" : "n2") + visit);
             }
             assertEquals(0, job.finish().status(), () -> job.text("out"));

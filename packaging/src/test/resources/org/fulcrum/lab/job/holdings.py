@@ -223,10 +223,157 @@ def port_on_an_address_of_the_node():
 def terminal():
     master, slave = os.openpty()
     tty.setraw(slave)
-    modes = termios.tcgetattr(slave)
+    modes, name = termios.tcgetattr(slave), os.ttyname(slave)
+    peer = fcntl.ioctl(master, 0x5441, os.O_RDWR | os.O_NOCTTY | os.O_CLOEXEC)  # TIOCGPTPEER
+    os.set_inheritable(peer, True)
     yield
-    os.write(slave, b'line\n')
+    same((name, True), (os.ttyname(slave), os.get_inheritable(peer)))
+    os.write(os.open(name, os.O_WRONLY | os.O_NOCTTY), b'line\n')
     same((b'line\n', modes), (os.read(master, 9), termios.tcgetattr(slave)))
+
+
+@check
+def terminal_with_a_session_and_unread_input():
+    master, slave = os.openpty()
+
+    def leader():
+        os.setsid()
+        fcntl.ioctl(slave, termios.TIOCSCTTY, 0)
+        signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
+        os.write(slave, b'led')
+        await_file('go')
+        same([b'one\n', b'', b't\nwo', b'three\n'], [os.read(os.open('/dev/tty', os.O_RDONLY), 99) for _ in range(4)])
+        os.write(slave, b'read')
+        signal.sigwait([signal.SIGINT])
+
+    modes = termios.tcgetattr(slave)
+    modes[3] &= ~termios.ECHO
+    termios.tcsetattr(slave, termios.TCSANOW, modes)
+    pid = fork(leader)
+    select.select([master], [], [])
+    os.write(master, b'one\n\x04t\x16\nwo\x04thr')
+    yield
+    same(b'led', os.read(master, 9))
+    os.write(master, b'ee\n')
+    same(b'read', os.read(master, 9))
+    os.write(master, b'\x03')
+    same(0, status(pid))
+
+
+@check
+def pidfds():
+    living, ended = fork(lambda: await_file('go') or 4), fork(lambda: 0)
+    fds = os.pidfd_open(living), os.pidfd_open(ended)
+    status(ended)
+    yield
+    same(4, os.waitid(os.P_PIDFD, fds[0], os.WEXITED).si_status)
+    same(list(fds), select.select(fds, [], [], 0)[0])
+
+
+@check
+def inotify():
+    modify, create = 0x2, 0x100
+    (scratch / 'watched').mkdir()
+    log, watcher = open('log', 'w'), libc.inotify_init1(os.O_NONBLOCK)
+    libc.inotify_rm_watch(watcher, libc.inotify_add_watch(watcher, b'log', modify))
+    os.read(watcher, 99)
+    numbers = libc.inotify_add_watch(watcher, b'log', modify), libc.inotify_add_watch(watcher, bytes(scratch / 'watched'), create)
+    yield
+    same([], select.select([watcher], [], [], 0)[0])
+    print('line', file=log, flush=True)
+    (scratch / 'watched' / 'new').touch()
+    events = os.read(watcher, 999)
+    same((48, (numbers[0], modify), (numbers[1], create)), (len(events), *(struct.unpack_from('iI', events, at) for at in (0, 16))))
+
+
+@check
+def named_pipe_on_shared_storage():
+    os.mkfifo('fifo')
+    fifo = os.open('fifo', os.O_RDWR)
+    os.write(fifo, b'token')
+    yield
+    same(b'token', os.read(fifo, 99))
+
+
+@check
+def tcp_with_full_buffers():
+    def filled():
+        client = socket.create_connection(listener.getsockname())
+        server, count = listener.accept()[0], 0
+        while select.select([], [client], [], 0.05)[1]:
+            count += client.send(data[count:count + 65536], socket.MSG_DONTWAIT)
+        return client, server, count
+
+    data, listener = os.urandom(16 << 20), socket.create_server(('127.0.0.1', 0))
+    first, second = filled(), filled()
+    second[0].close()
+    yield
+    for client, server, count in first, second:
+        client.close()
+        assert data[:count] == server.makefile('rb').read()
+
+
+@check
+def datagrams():
+    left, right = socket.socketpair(type=socket.SOCK_DGRAM)
+    named, udp = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM), socket.socket(type=socket.SOCK_DGRAM)
+    named.bind(str(scratch / 'datagrams'))
+    udp.bind(('127.0.0.1', 0))
+    for message in b'first', b'second':
+        left.send(message)
+        socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(message, named.getsockname())
+    address = udp.getsockname()
+    yield
+    same([b'first', b'second'] * 2, [end.recv(99, socket.MSG_DONTWAIT) for end in (right, right, named, named)])
+    udp.sendto(b'udp', address)
+    same((b'udp', address), udp.recvfrom(9))
+
+
+@check
+def closed_modes_and_two_listeners_with_one_path():
+    locked, path = os.open('locked', os.O_RDWR | os.O_CREAT, 0), str(scratch / 'twice')
+    (scratch / 'unreadable').write_text('secret')
+    (scratch / 'unreadable').chmod(0)
+    old = socket.create_server(path, family=socket.AF_UNIX)
+    os.unlink(path)
+    new = socket.create_server(path, family=socket.AF_UNIX)
+    yield
+    same((1, 0, 0), (os.write(locked, b'x'), os.stat('locked').st_mode & 0o777, (scratch / 'unreadable').stat().st_mode & 0o777))
+    (scratch / 'unreadable').chmod(0o600)
+    same('secret', (scratch / 'unreadable').read_text())
+    with socket.socket(socket.AF_UNIX) as client:
+        client.connect(path)
+        same([new], select.select([old, new], [], [], 0)[0])
+
+
+@check
+def system_v_semaphores_and_queues():
+    semaphores, queue, message = libc.semget(0, 2, 0o600), libc.msgget(0, 0o600), ctypes.create_string_buffer(16)
+    libc.semop(semaphores, struct.pack('3h', 1, 5, 0), 1)
+    libc.msgsnd(queue, struct.pack('q4s', 7, b'mail'), 4, 0)
+    yield
+    same([0, 5], [libc.semctl(semaphores, number, 12) for number in (0, 1)])
+    same((4, struct.pack('q4s', 7, b'mail')), (libc.msgrcv(queue, message, 8, ctypes.c_long(0), 0o4000), message.raw[:12]))
+    same((0, 0), (libc.semctl(semaphores, 0, 0), libc.msgctl(queue, 0, None)))
+
+
+@check
+def pages_that_a_fork_has_shared():
+    def private_bytes(pid):
+        return 1024 * sum(int(line.split()[1]) for line in open(f'/proc/{pid}/smaps_rollup') if line.startswith('Private'))
+
+    def worker():
+        table[0] = 2
+        await_file('measured')
+        return table[0] + table.count(1) % 100
+
+    table = bytearray([1]) * 20_000_001
+    pids = fork(worker), fork(worker)
+    yield
+    assert max(map(private_bytes, pids)) < len(table) / 2, list(map(private_bytes, pids))
+    table[1] = 3
+    open('measured', 'w').close()
+    same(([2, 2], 1), ([status(pid) for pid in pids], table[0]))
 
 
 @check

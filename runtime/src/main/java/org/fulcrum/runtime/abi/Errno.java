@@ -122,6 +122,8 @@ public final class Errno {
             Map.entry(ETIMEDOUT, "timed out (ETIMEDOUT)"),
             Map.entry(111, "connection refused (ECONNREFUSED)"),
             Map.entry(113, "no route to host (EHOSTUNREACH)"),
+            Map.entry(30, "read-only file system (EROFS)"),
+            Map.entry(122, "disk quota exceeded (EDQUOT)"),
             Map.entry(116, "the file server no longer has the file (ESTALE)"));
 
     private Errno() {}
@@ -141,4 +143,7 @@ public final class Errno {
 
     /** Directory not empty. */
     public static final int ENOTEMPTY = 39;
+
+    /** No message of the wanted type. */
+    public static final int ENOMSG = 42;
 }

@@ -3,11 +3,18 @@ package org.fulcrum.runtime.abi;
 /** Commands and flags for open files (fcntl(2), lseek(2), preadv2(2), fallocate(2), splice(2), ioctl_tty(2)). */
 public final class FileControl {
     public static final int ICANON = 2;
+    public static final int IEXTEN = 0100000;
+    public static final int EXTPROC = 0200000;
+    public static final int VEOF = 4;
+    public static final int VLNEXT = 15;
     public static final int TCGETS = 0x5401;
     public static final long TIOCGPTN = 0x8004_5430L;
 
     public static final int F_DUPFD = 0;
     public static final int F_RDLCK = 0;
+    public static final int F_GETFD = 1;
+    public static final int F_SETFD = 2;
+    public static final int FD_CLOEXEC = 1;
     public static final int F_GETFL = 3;
     public static final int F_SETFL = 4;
     public static final int F_SETOWN = 8;
@@ -48,6 +55,7 @@ public final class FileControl {
     public static final int TIOCGSID = 0x5429;
     public static final int TIOCSPTLCK = 0x4004_5431;
     public static final int TFD_IOC_SET_TICKS = 0x4008_5400;
+    public static final int POSIX_FADV_SEQUENTIAL = 2;
     public static final int POSIX_FADV_DONTNEED = 4;
     public static final int KCMP_FILE = 0;
     public static final int KCMP_VM = 1;
@@ -56,4 +64,40 @@ public final class FileControl {
     public static final int KCMP_EPOLL_TFD = 7;
 
     private FileControl() {}
+
+    /** Makes a terminal the controlling terminal of the caller's session. */
+    public static final int TIOCSCTTY = 0x540E;
+
+    /** Sets the foreground process group of a terminal. */
+    public static final int TIOCSPGRP = 0x5410;
+
+    /** Switches the packet mode of a master on or off. */
+    public static final int TIOCPKT = 0x5420;
+
+    /** Gives up the controlling terminal. */
+    public static final int TIOCNOTTY = 0x5422;
+
+    /** Opens the slave of a master. */
+    public static final int TIOCGPTPEER = 0x5441;
+
+    /** Reads the device number of the slave, through either end. */
+    public static final long TIOCGDEV = 0x8004_5432L;
+
+    /** Reads whether a master is in the packet mode. */
+    public static final long TIOCGPKT = 0x8004_5438L;
+
+    /** The mode in which a terminal converts its output. */
+    public static final int OPOST = 1;
+
+    /** Sets the number of the next watch of an inotify instance. */
+    public static final long INOTIFY_IOC_SETNEXTWD = 0x4004_4900L;
+
+    /** The events of inotify that reading causes: IN_ACCESS, IN_CLOSE_NOWRITE and IN_OPEN. */
+    public static final int IN_READS = 0x31;
+
+    /** Compares the lists in which two processes note their SEM_UNDO. */
+    public static final int KCMP_SYSVSEM = 6;
+
+    /** Makes an offset relative to the end of a file. */
+    public static final int SEEK_END = 2;
 }

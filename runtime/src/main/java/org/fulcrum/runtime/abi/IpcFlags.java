@@ -18,4 +18,19 @@ public final class IpcFlags {
     public static final int GETPID = 11;
 
     private IpcFlags() {}
+
+    /** Reads the state of an object. */
+    public static final int IPC_STAT = 2;
+
+    /** Makes a call fail instead of waiting. */
+    public static final int IPC_NOWAIT = 04000;
+
+    /** Reads the values of all semaphores of a set. */
+    public static final int GETALL = 13;
+
+    /** Sets the values of all semaphores of a set. */
+    public static final int SETALL = 17;
+
+    /** Reads the message with an index, and leaves it in its queue. */
+    public static final int MSG_COPY = 040000;
 }

@@ -39,4 +39,7 @@ public final class MapFlags {
     public static final int MREMAP_DONTUNMAP = 4;
 
     private MapFlags() {}
+
+    /** Lets children inherit a mapping. */
+    public static final int MADV_DOFORK = 11;
 }

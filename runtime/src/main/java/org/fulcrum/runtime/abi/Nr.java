@@ -172,17 +172,26 @@ public final class Nr {
     /** kill(2). */
     public static final int KILL = 62;
 
+    /** semget(2). */
+    public static final int SEMGET = 64;
+
     /** semop(2). */
     public static final int SEMOP = 65;
 
     /** shmdt(2). */
     public static final int SHMDT = 67;
 
+    /** msgget(2). */
+    public static final int MSGGET = 68;
+
     /** msgsnd(2). */
     public static final int MSGSND = 69;
 
     /** msgrcv(2). */
     public static final int MSGRCV = 70;
+
+    /** msgctl(2). */
+    public static final int MSGCTL = 71;
 
     /** fcntl(2). */
     public static final int FCNTL = 72;
@@ -192,6 +201,9 @@ public final class Nr {
 
     /** fsync(2). */
     public static final int FSYNC = 74;
+
+    /** fdatasync(2). */
+    public static final int FDATASYNC = 75;
 
     /** getdents(2). */
     public static final int GETDENTS = 78;
@@ -328,6 +340,9 @@ public final class Nr {
     /** mq_timedreceive(2). */
     public static final int MQ_TIMEDRECEIVE = 243;
 
+    /** inotify_add_watch(2). */
+    public static final int INOTIFY_ADD_WATCH = 254;
+
     /** faccessat(2). */
     public static final int FACCESSAT = 269;
 
@@ -345,6 +360,9 @@ public final class Nr {
 
     /** timerfd_gettime(2). */
     public static final int TIMERFD_GETTIME = 287;
+
+    /** inotify_init1(2). */
+    public static final int INOTIFY_INIT1 = 294;
 
     /** prlimit64(2). */
     public static final int PRLIMIT64 = 302;
@@ -492,6 +510,12 @@ public final class Nr {
 
     /** rt_tgsigqueueinfo(2). */
     public static final int RT_TGSIGQUEUEINFO = 297;
+
+    /** open_by_handle_at(2). */
+    public static final int OPEN_BY_HANDLE_AT = 304;
+
+    /** syncfs(2). */
+    public static final int SYNCFS = 306;
 
     /** setns(2). */
     public static final int SETNS = 308;

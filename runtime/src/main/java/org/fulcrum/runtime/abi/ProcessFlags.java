@@ -27,4 +27,7 @@ public final class ProcessFlags {
     public static final int LANDLOCK_ACCESS_FS_EXECUTE = 1;
 
     private ProcessFlags() {}
+
+    /** Makes waitid(2) wait for the process of a pidfd. */
+    public static final int P_PIDFD = 3;
 }

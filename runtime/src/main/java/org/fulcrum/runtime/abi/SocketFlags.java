@@ -66,6 +66,7 @@ public final class SocketFlags {
     public static final int TCP_INFO = 11;
     public static final int SIOCOUTQ = 0x5411;
     public static final int TCP_ESTABLISHED = 1;
+    public static final int TCP_SYN_RECV = 3;
     public static final int TCP_FIN_WAIT2 = 5;
     public static final int TCP_CLOSE = 7;
     public static final int TCP_CLOSE_WAIT = 8;
@@ -84,4 +85,43 @@ public final class SocketFlags {
 
     /** Option of TCP: the number of unanswered probes that end a connection. */
     public static final int TCP_KEEPCNT = 6;
+
+    /** Allows datagrams to a broadcast address. */
+    public static final int SO_BROADCAST = 6;
+
+    /** Size of the receive buffer. */
+    public static final int SO_RCVBUF = 8;
+
+    /** Sets the size of the receive buffer beyond the limit for users. */
+    public static final int SO_RCVBUFFORCE = 33;
+
+    /** Offset at which MSG_PEEK reads next; -1 if it always reads from the start. */
+    public static final int SO_PEEK_OFF = 42;
+
+    /** Whether the kernel keeps the sizes of the buffers as they were set (Linux 5.14). */
+    public static final int SO_BUF_LOCK = 72;
+
+    /** Reports the time at which each datagram has arrived. */
+    public static final int SO_TIMESTAMP = 29;
+
+    /** The protocol UDP. */
+    public static final int IPPROTO_UDP = 17;
+
+    /** Max number of routers that a packet passes. */
+    public static final int IP_TTL = 2;
+
+    /** Reports the destination of each datagram. */
+    public static final int IP_PKTINFO = 8;
+
+    /** Queues the errors of sent datagrams. */
+    public static final int IP_RECVERR = 11;
+
+    /** Max number of routers that a multicast passes. */
+    public static final int IP_MULTICAST_TTL = 33;
+
+    /** Whether local sockets receive the multicasts of a socket. */
+    public static final int IP_MULTICAST_LOOP = 34;
+
+    /** Reports the destination of each datagram of IPv6. */
+    public static final int IPV6_RECVPKTINFO = 49;
 }

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.api;
 
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param reason reason for which a node ordered the move, as the rest of a sentence about the process; empty when a
  *     person ordered the move itself. See {@link #askedBy}
  * @param copy progress of the copy while the program runs
+ * @param job id of the job that moves as a whole; empty for the move of one process
  */
 public record Activity(
         long id,
@@ -29,7 +31,8 @@ public record Activity(
         long ageMillis,
         Optional<MoveResult> result,
         String reason,
-        Copy copy) {
+        Copy copy,
+        Optional<String> job) {
     private static final String ORDER_MARK = " on the order of ";
     private static final String JOB_MARK = "begins job ";
     private static final String JOB_END = ", which gets a new home";
@@ -46,6 +49,15 @@ public record Activity(
         public static final Copy NONE = new Copy(0, 0, 100);
     }
 
+    /** Takes the job from the reason if a node of release 0.2 has sent the move, because it has no such field. */
+    public Activity {
+        if (Objects.requireNonNullElse(job, Optional.empty()).isEmpty()) {
+            job = reason.startsWith(JOB_MARK) && reason.endsWith(JOB_END)
+                    ? Optional.of(reason.substring(JOB_MARK.length(), reason.length() - JOB_END.length()))
+                    : Optional.empty();
+        }
+    }
+
     /** Creates a move without rounds. */
     public Activity(
             long id,
@@ -58,24 +70,41 @@ public record Activity(
             long ageMillis,
             Optional<MoveResult> result,
             String reason) {
-        this(id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, reason, Copy.NONE);
+        this(
+                id,
+                process,
+                from,
+                to,
+                phase,
+                bytesDone,
+                bytesTotal,
+                ageMillis,
+                result,
+                reason,
+                Copy.NONE,
+                Optional.empty());
     }
 
     /** Returns a copy of this move with another progress of its rounds. */
     public Activity with(Copy other) {
-        return new Activity(id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, reason, other);
+        return new Activity(id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, reason, other, job);
     }
 
-    /** Returns the reason of a move that gives a whole job a new home. */
+    /** Returns the reason of a move that gives a whole job a new home. Release 0.2 reads this sentence. */
     public static String reasonOfJob(String id) {
         return JOB_MARK + id + JOB_END;
     }
 
-    /** Returns the id of the job that gets a new home; empty for the move of one process. */
-    public Optional<String> job() {
-        return reason.startsWith(JOB_MARK) && reason.endsWith(JOB_END)
-                ? Optional.of(reason.substring(JOB_MARK.length(), reason.length() - JOB_END.length()))
-                : Optional.empty();
+    /** Returns this move as release 0.1 can read it. */
+    public Activity withoutAppendices() {
+        return new Activity(
+                id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, job.isPresent() ? "" : reason);
+    }
+
+    /** Returns this move as that of a whole job, or of one process. */
+    public Activity ofJob(Optional<String> jobId) {
+        return new Activity(
+                id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, reason, copy, jobId);
     }
 
     /** Returns a reason that also names the person on whose order a node acts. Reports have no other field for this. */
@@ -92,6 +121,6 @@ public record Activity(
     /** Returns a copy of this move with an age increased by {@code millis}. */
     public Activity plusAge(long millis) {
         return new Activity(
-                id, process, from, to, phase, bytesDone, bytesTotal, ageMillis + millis, result, reason, copy);
+                id, process, from, to, phase, bytesDone, bytesTotal, ageMillis + millis, result, reason, copy, job);
     }
 }

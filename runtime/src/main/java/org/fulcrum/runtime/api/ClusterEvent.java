@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
  * @param result how the event ended
  * @param detail what happened, as one line for people
  * @param warnings what a job that has moved may notice at its new home, if the reader may see this
+ * @param job id of the job that the event is about as a whole; else empty, as always from release 0.2
  */
 public record ClusterEvent(
         OffsetDateTime time,
@@ -38,11 +39,13 @@ public record ClusterEvent(
         String reason,
         Result result,
         String detail,
-        List<String> warnings) {
+        List<String> warnings,
+        String job) {
 
     /** Copies the warnings. The JSON of release 0.2 has none. */
     public ClusterEvent {
         warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
+        job = Objects.requireNonNullElse(job, "");
     }
 
     /** Returns {@link #detail}, followed by the warnings. */

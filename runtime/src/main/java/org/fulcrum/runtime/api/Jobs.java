@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.api;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
@@ -13,6 +14,12 @@ import org.fulcrum.runtime.api.job.SwitchOffState;
 public interface Jobs {
     /** Code of the warning that a job would still need its old home for a terminal or a pipe. */
     String STREAM_CODE = "job-stream";
+
+    /** Code of the finding that a file has changed while its job was stored. */
+    String CHANGED_FILE_CODE = "job-changed-file";
+
+    /** Fulcrum never deletes a stored job. After this time, it reports the job. */
+    Duration OVERDUE_AGE = Duration.ofDays(30);
 
     /** The code of a finding that passes: the job is moving, or is in a short-lived state. */
     String BUSY_CODE = "job-busy";
@@ -37,18 +44,28 @@ public interface Jobs {
     /** Gives a job a new home. */
     CompletableFuture<MoveResult> move(JobKey job, Destination to);
 
+    /** Stores a job in the checkpoint directory. With {@code nohup}, the job loses the streams of its caller. */
+    CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup);
+
+    /** Lets a stored job continue on the best node. */
+    CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles);
+
+    /** Cancels the resume of a job on a node, and returns the name of that node. */
+    CompletableFuture<String> cancelResume(String node, String id);
+
     /** Sends a signal to the processes of a job, and returns their number. */
     CompletableFuture<Integer> signal(JobKey job, int signal);
 
     /** Returns the preview of {@link #drain}. Requires the role operator. */
-    CompletableFuture<SwitchOffPlan> planDrain(String node);
+    CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates);
 
     /**
      * Orders a node to send its guests away, and to give its jobs new homes. Requires the role operator.
      *
      * @param deadlineSeconds time until the switch-off; 0 for none
+     * @param hibernates stores the jobs for which no node has room
      */
-    CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds);
+    CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds, boolean hibernates);
 
     /** Returns the progress of {@link #drain}. Requires the role operator. */
     CompletableFuture<SwitchOffState> drainState(String node);

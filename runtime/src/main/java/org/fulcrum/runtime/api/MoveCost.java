@@ -9,4 +9,18 @@ package org.fulcrum.runtime.api;
  * @param totalMillis time from the order until the program ran at the target, milliseconds
  * @param frozenMillis time during which the program was frozen, milliseconds
  */
-public record MoveCost(String from, String to, long bytes, double totalMillis, double frozenMillis) {}
+public record MoveCost(String from, String to, long bytes, double totalMillis, double frozenMillis) {
+    /** Stands for the checkpoint directory wherever a node is expected. No node can have this name. */
+    public static final String STORAGE = "(storage)";
+
+    /** Returns the move as the rest of a sentence about the process or the job. */
+    public String describe() {
+        String figures = "%.1f MB, %.0f ms".formatted(bytes / 1e6, totalMillis);
+        if (to.equals(STORAGE)) {
+            return "is stored, and has left " + from + ": " + figures;
+        }
+        return from.equals(STORAGE)
+                ? "has resumed on " + to + ": " + figures
+                : "moved from %s to %s: %s, frozen %.0f ms".formatted(from, to, figures, frozenMillis);
+    }
+}

@@ -51,14 +51,7 @@ public sealed interface MoveResult {
     /** Returns the outcome as one line for people. */
     default String describe() {
         return switch (this) {
-            case Moved m ->
-                "moved from %s to %s: %.1f MB, %.0f ms, frozen %.0f ms"
-                        .formatted(
-                                m.cost().from(),
-                                m.cost().to(),
-                                m.cost().bytes() / 1e6,
-                                m.cost().totalMillis(),
-                                m.cost().frozenMillis());
+            case Moved m -> m.cost().describe();
             case Refused r ->
                 "refused: " + r.reasons().stream().map(Reason::text).collect(Collectors.joining("; "));
             case RolledBack r ->

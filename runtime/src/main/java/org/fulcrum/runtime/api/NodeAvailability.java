@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Whether a node accepts processes, and who decided that. Processes may always return to their home node.
@@ -69,6 +70,15 @@ public record NodeAvailability(
     /** Returns whether the node is being drained or has been drained. */
     public boolean isDrainOrdered() {
         return state == State.DRAINING || state == State.DRAINED;
+    }
+
+    /** Returns why a program could not leave so far. Each entry of {@link #stuck} begins with a key and a colon. */
+    public Optional<String> obstacleOf(ProcessKey program) {
+        String start = program + ": ";
+        return stuck.stream()
+                .filter(line -> line.startsWith(start))
+                .map(line -> line.substring(start.length()))
+                .findFirst();
     }
 
     /** Returns a copy with a new state and with new values for the programs that must still leave. */

@@ -37,11 +37,9 @@ public record NodeRelease(int major, int minor, int minProtocol, int maxProtocol
         return Math.max(minProtocol, other.minProtocol) <= Math.min(maxProtocol, other.maxProtocol);
     }
 
-    /**
-     * Returns whether whole jobs can move between two releases. The messages of such moves change with each release.
-     */
+    /** Returns whether whole jobs can move between two releases. Since 0.3, the nodes compare their formats. */
     public boolean exchangesJobsWith(NodeRelease other) {
-        return major == other.major && minor == other.minor;
+        return V0_2.isBefore(this) == V0_2.isBefore(other);
     }
 
     /** Returns whether this release is older than another one. */

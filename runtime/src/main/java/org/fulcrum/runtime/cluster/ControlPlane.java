@@ -370,11 +370,11 @@ public final class ControlPlane implements AutoCloseable {
         group.join().close();
     }
 
-    /** A node of release 0.1 would drop a report with the rounds of a move. */
+    /** A node of release 0.1 would drop a report with the rounds or the job of a move. */
     private static NodeReport readableBy(List<Address> members, NodeReport report) {
         boolean hasEarlier = members.stream()
                 .flatMap(member -> NodeAddress.releaseOf(member).stream())
                 .anyMatch(release -> release.maxProtocol() <= NodeRelease.V0_1.maxProtocol());
-        return hasEarlier ? report.withRounds(_ -> Activity.Copy.NONE) : report;
+        return hasEarlier ? report.withActivities(Activity::withoutAppendices) : report;
     }
 }

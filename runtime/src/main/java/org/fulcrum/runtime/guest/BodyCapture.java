@@ -18,6 +18,7 @@ import org.fulcrum.runtime.linux.body.Body;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.SleepTimes;
+import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -80,10 +81,7 @@ final class BodyCapture {
         pendingCalls.startNanos().forEach(sleeps::setWaitStart);
         host.reached(HostFaultPoint.SOURCE_STOPPED);
         CapturedProcess capture = CaptureSequence.capture(
-                session.context().key(),
-                new StoppedBody(host, body, session, slots, sleeps),
-                mappings -> missing,
-                precopy.selectorOf(0));
+                new StoppedBody(host, body, session, slots, sleeps), mappings -> missing, precopy.selectorOf(0));
         changedPages = capture.pageRuns();
         command.answer(Frames.IMAGE, ImageCodec.capturedProcess(capture));
     }
@@ -190,6 +188,11 @@ final class BodyCapture {
                     calls.socketTimeouts());
             host.reached(HostFaultPoint.SOURCE_CAPTURED);
             return image;
+        }
+
+        @Override
+        public ProcessImage forTarget(ProcessImage actual) {
+            return Mailboxes.imageForMove(session.context().key(), actual);
         }
 
         @Override

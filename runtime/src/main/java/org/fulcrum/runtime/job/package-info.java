@@ -1,11 +1,6 @@
 /**
- * Remote starts ({@code fulcrum run --home best}). The starting node describes the caller as a
- * {@link org.fulcrum.runtime.job.JobOwner}. The chosen node answers with a {@link org.fulcrum.runtime.job.JobTicket}.
- * The caller connects with this ticket, and {@link org.fulcrum.runtime.job.JobReception} passes the connection to a new
- * {@code fulcrum-job}. The two C programs in {@code native-btl/job} do everything else, so no runtime is on the path of
- * the job's input and output.
- *
- * <p>Threads: all classes are thread-safe. A connection is handled on its thread of the stream port.
+ * Whole jobs: what all their packages share. A package below uses only those before it: family, scratch, container,
+ * ipc, holding, examination, image, copy, store, caller, move, service. Paths have one character per byte.
  */
 @NullMarked
 package org.fulcrum.runtime.job;

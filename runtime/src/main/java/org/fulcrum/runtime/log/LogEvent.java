@@ -41,6 +41,9 @@ public final class LogEvent {
     public static final Marker JOB_MOVED = MarkerFactory.getMarker("job.moved");
     public static final Marker JOB_MOVE_FAILED = MarkerFactory.getMarker("job.move-failed");
     public static final Marker JOB_ARRIVED = MarkerFactory.getMarker("job.arrived");
+    public static final Marker JOB_STORED = MarkerFactory.getMarker("job.stored");
+    public static final Marker JOB_RESUMED = MarkerFactory.getMarker("job.resumed");
+    public static final Marker JOB_STORED_LONG = MarkerFactory.getMarker("job.stored-long");
     public static final Marker JOB_RESOLVED = MarkerFactory.getMarker("job.resolved");
     public static final Marker JOB_LOST = MarkerFactory.getMarker("job.lost");
     public static final Marker SLURM_STATE = MarkerFactory.getMarker("slurm.state");

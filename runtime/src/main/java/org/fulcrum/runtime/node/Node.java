@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.cluster.request.RequestServer;
-import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.linux.measure.CgroupNodeProbe;
 import org.fulcrum.runtime.linux.measure.ProcProcessProbe;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
@@ -48,6 +47,7 @@ import org.fulcrum.runtime.node.slurm.AwayProcesses;
 import org.fulcrum.runtime.node.slurm.NodeSlurm;
 import org.fulcrum.runtime.node.socket.LocalServer;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.scheduling.AvailabilityFile;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
@@ -284,7 +284,8 @@ public final class Node implements AutoCloseable {
                             opened.jobConnections(),
                             archive,
                             slurm,
-                            streamPort),
+                            streamPort,
+                            config.jobStore()),
                     config.stateDirectory());
             JobSteering jobSteering = new JobSteering(inputs, jobs.forBalance(), Node::nowMillis);
             RequestServer requestServer = requests.answerWith(

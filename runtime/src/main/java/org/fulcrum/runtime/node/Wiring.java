@@ -3,8 +3,6 @@ package org.fulcrum.runtime.node;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.CpuFeatures;
-import org.fulcrum.runtime.job.JobConnections;
-import org.fulcrum.runtime.job.JobReception;
 import org.fulcrum.runtime.linux.measure.CpuInfo;
 import org.fulcrum.runtime.linux.sys.ActiveTimeouts;
 import org.fulcrum.runtime.move.NodeEngine;
@@ -12,6 +10,8 @@ import org.fulcrum.runtime.move.rules.EngineSettings;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.config.ProgramDirectory;
+import org.fulcrum.runtime.remotestart.JobConnections;
+import org.fulcrum.runtime.remotestart.JobReception;
 import org.fulcrum.runtime.security.Credentials;
 
 /** Creates the engine and connects it to the control plane. No other class does this. */

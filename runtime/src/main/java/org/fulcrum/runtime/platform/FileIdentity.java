@@ -8,7 +8,11 @@ package org.fulcrum.runtime.platform;
  * @param stamp names one version of one file; equal on nodes that share the storage or a disk image; empty if unknown
  * @param hash SHA-256 in hexadecimal digits, or the modification time of a file above 64 MiB; empty if not known yet
  */
-public record FileIdentity(String path, long size, String stamp, String hash) {
+public record FileIdentity(
+        @Numbered(1) String path,
+        @Numbered(2) long size,
+        @Numbered(3) String stamp,
+        @Numbered(4) String hash) {
     /** Result of a comparison. The order of the constants is part of the protocol. */
     public enum Match {
         /** The files have the same contents. */

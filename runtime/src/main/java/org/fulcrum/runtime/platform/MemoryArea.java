@@ -13,7 +13,10 @@ import java.util.stream.IntStream;
  *
  * @param flags bits of those {@link VmaFlag}s that the memory must have before it receives pages
  */
-public record MemoryArea(long start, long end, int flags) {
+public record MemoryArea(
+        @Numbered(1) long start,
+        @Numbered(2) long end,
+        @Numbered(3) int flags) {
     /** First address of the range in which a target keeps areas until the pause. Programs do not normally use it. */
     public static final long STAGING_START = 0x4000_0000_0000L;
 

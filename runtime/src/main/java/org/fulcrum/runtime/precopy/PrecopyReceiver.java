@@ -135,6 +135,14 @@ public final class PrecopyReceiver implements AutoCloseable {
         return memory == null ? Adoption.NONE : memory.adopt(captured);
     }
 
+    /**
+     * Ends the rounds, and returns the memories by the numbers of their processes. They are closed with this object.
+     */
+    public synchronized Map<Integer, StagedMemory> memories() {
+        endRounds();
+        return Map.copyOf(memories);
+    }
+
     /** Ends the rounds, and frees the pages in processes that outlive a failed move. */
     public synchronized void discard() {
         endRounds();

@@ -6,8 +6,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
-import org.fulcrum.runtime.linux.job.ProcessId;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
 
 /**

@@ -79,7 +79,10 @@ public final class AvailabilityFile {
             Optional<Instant> deadline =
                     lines.get("deadline").isEmpty() ? Optional.empty() : Optional.of(time(lines, "deadline"));
             return lines.get("jobs")
-                    .map(how -> new JobDrainOrder(how.value().strip().equalsIgnoreCase("nohup"), deadline));
+                    .map(how -> new JobDrainOrder(
+                            how.value().strip().equalsIgnoreCase("nohup"),
+                            deadline,
+                            lines.get("hibernate").isPresent()));
         } catch (InvalidFileException unreadable) {
             return Optional.empty();
         }
@@ -90,6 +93,7 @@ public final class AvailabilityFile {
         Properties properties = new Properties();
         jobs.ifPresent(order -> properties.setProperty("jobs", order.nohup() ? "nohup" : "yes"));
         jobs.flatMap(JobDrainOrder::deadline).ifPresent(time -> properties.setProperty("deadline", time.toString()));
+        jobs.filter(JobDrainOrder::hibernates).ifPresent(_ -> properties.setProperty("hibernate", "yes"));
         properties.setProperty("state", availability.state().name());
         properties.setProperty("reason", availability.reason());
         properties.setProperty("by", availability.orderedBy());

@@ -13,6 +13,8 @@ public enum Action {
     ADOPT(Role.OWNER, "let Fulcrum manage a program"),
     RUN(Role.OWNER, "start a program"),
     KILL(Role.OWNER, "signal a job"),
+    HIBERNATE(Role.OWNER, "store a job"),
+    RESUME(Role.OWNER, "resume a stored job"),
     DRAIN_PLAN(Role.OPERATOR, "see the plan of a drain"),
     DRAIN(Role.OPERATOR, "drain a node"),
     CORDON(Role.OPERATOR, "cordon a node"),

@@ -35,12 +35,17 @@ public record Caller(String name, Role role, String node, int uid) {
 
     /** Refuses a process that this caller does not control. The error has the code {@code not-yours}. */
     public void requireControlOf(ProcessKey process, int owner) throws OperatorException {
+        requireControlOf("process " + process, owner);
+    }
+
+    /** Like {@link #requireControlOf(ProcessKey, int)}, for a subject such as {@code job j-abc}. */
+    public void requireControlOf(String subject, int owner) throws OperatorException {
         Role needed = owner == 0 ? Role.ADMIN : Role.OPERATOR;
         if (!role.includes(owner == uid && owner != 0 ? Role.OWNER : needed)) {
             throw new OperatorException(
                     "not-yours",
-                    "process " + process + " belongs to user " + owner + "; only this user and people with the role "
-                            + needed.word() + " may send requests for it");
+                    subject + " belongs to user " + owner + "; only this user and people with the role " + needed.word()
+                            + " may send requests for it");
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.fulcrum.runtime.platform.DefaultPaths;
 
@@ -138,6 +139,13 @@ public final class ClusterKey {
         CertifiedKey issued = newest().issue(holder, Instant.now(), life);
         String text = Pem.text(issued.key()) + Pem.text(issued.chain()) + exportAuthorities();
         KeyFiles.writeSecret(file, text.getBytes(StandardCharsets.US_ASCII), false);
+    }
+
+    /** Returns the keys that seal stored jobs. */
+    public SealKeys sealKeys() {
+        return new SealKeys(
+                entries.values().stream().map(SealKeys.Key::of).toList(),
+                Optional.ofNullable(entries.get(PREVIOUS)).map(SealKeys.Key::of));
     }
 
     CertifiedKey current() {

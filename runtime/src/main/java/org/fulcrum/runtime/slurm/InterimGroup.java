@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.measure.CgroupDirectories;
 import org.fulcrum.runtime.linux.proc.KernelText;
 import org.fulcrum.runtime.linux.proc.ProcFs;

@@ -29,7 +29,8 @@ class EventExportTest {
                 "",
                 ClusterEvent.Result.DONE,
                 "moved",
-                List.of()));
+                List.of(),
+                ""));
     }
 
     @Test

@@ -21,15 +21,15 @@ import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.input.InvalidLineException;
-import org.fulcrum.runtime.job.JobConnections;
-import org.fulcrum.runtime.job.JobRules;
-import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.jobs.ScriptedJobMoves;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.OutageTimeouts;
+import org.fulcrum.runtime.remotestart.JobConnections;
+import org.fulcrum.runtime.remotestart.JobRules;
+import org.fulcrum.runtime.remotestart.JobTicket;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
@@ -123,7 +123,9 @@ public final class SmallCluster implements AutoCloseable {
                         Optional.empty()),
                 Optional.empty(),
                 OutageTimeouts.DEFAULT,
-                false);
+                false,
+                Optional.empty(),
+                Optional.empty());
         Node node = Node.start(
                 new LiveConfig(directory.resolve(name + ".properties"), Map.of(), config),
                 config.credentials(),

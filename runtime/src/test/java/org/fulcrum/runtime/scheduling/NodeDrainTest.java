@@ -337,7 +337,8 @@ class NodeDrainTest {
                 NodeNeed.waiting(NodeNeed.Kind.JOB, "j-a"),
                 NodeNeed.moving("j-b"),
                 new NodeNeed(NodeNeed.Kind.JOB, "j-c", "uses a GPU")));
-        drain.changeAvailability(Order.DRAIN, "", "root@n1", Optional.of(new JobDrainOrder(false, Optional.empty())));
+        drain.changeAvailability(
+                Order.DRAIN, "", "root@n1", Optional.of(new JobDrainOrder(false, Optional.empty(), false)));
 
         drain.check();
 

@@ -24,7 +24,7 @@ class Release02StateTest {
                 List.of(NodeAvailability.State.DRAINING, "new memory"),
                 List.of(file.read().state(), file.read().reason()));
         assertEquals(
-                Optional.of(new JobDrainOrder(false, Optional.of(Instant.parse("2026-12-29T15:56:41.813Z")))),
+                Optional.of(new JobDrainOrder(false, Optional.of(Instant.parse("2026-12-29T15:56:41.813Z")), false)),
                 file.readJobOrder());
     }
 

@@ -55,25 +55,13 @@ public record ProgramRow(ProcessKey process, String command, long bytes, String 
     private static ProgramRow remaining(
             ProcessSnapshot process, ClusterSnapshot snapshot, NodeAvailability availability) {
         Optional<String> move = MoveProgress.of(process.key(), snapshot);
-        Optional<String> stuck = failureReason(process.key(), availability);
+        Optional<String> stuck =
+                availability.obstacleOf(process.key()).map(text -> "could not leave so far: " + NodeWords.cause(text));
         return new ProgramRow(
                 process.key(),
                 Formats.program(process, COMMAND_CHARACTERS),
                 process.residentBytes(),
                 move.or(() -> stuck).orElse("waiting to leave"),
                 move.isEmpty() && stuck.isPresent());
-    }
-
-    /**
-     * Returns why a program could not leave so far; empty if no move of the program has failed. A node reports each
-     * failure as {@code KEY: REASON}. The prefix {@code refused:} of a reason is removed, because it adds no
-     * information here.
-     */
-    private static Optional<String> failureReason(ProcessKey key, NodeAvailability availability) {
-        String prefix = key + ": ";
-        return availability.stuck().stream()
-                .filter(line -> line.startsWith(prefix))
-                .map(line -> "could not leave so far: " + NodeWords.cause(line.substring(prefix.length())))
-                .findFirst();
     }
 }

@@ -13,6 +13,7 @@ import javafx.scene.control.Button;
 import javafx.scene.control.Label;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -60,6 +61,7 @@ public final class JobPage extends ModalLayer {
     private final Label refusal = Controls.label("caption");
     private final Button newHome;
     private final SignalMenu signal;
+    private final StorageButtons storage;
     private final Button close = Controls.button("job-close", "Close", this::close);
     private final VBox page = new VBox(8);
 
@@ -74,6 +76,7 @@ public final class JobPage extends ModalLayer {
         zone = clock.getZone();
         log = new EventLog(operator.archive(), Archive.EVENT_AGE, clock, fxThread, this::showMoves);
         signal = new SignalMenu(choice -> shown.ifPresent(job -> choice.send(job, operator.jobs(), notices, fxThread)));
+        storage = new StorageButtons(operator, notices, fxThread);
         newHome = Controls.button("job-new-home", "New home…", () -> {
             close();
             shown.ifPresent(job -> commands.chooseHome(job.id()));
@@ -82,7 +85,7 @@ public final class JobPage extends ModalLayer {
 
     private void layOut() {
         members.setAccessibleText("processes of the job");
-        members.setPlaceholder(Controls.label("placeholder-text", "The job has no processes any more."));
+        members.setPlaceholder(Controls.label("placeholder-text", "The job has no processes now."));
         members.addNumberColumn("PID", 64, row -> Integer.toString(row.member().pid()));
         members.addNumberColumn(
                 "Rank",
@@ -116,8 +119,7 @@ public final class JobPage extends ModalLayer {
                 event -> isOfWholeJob(event)
                         ? "the job"
                         : event.process().map(Object::toString).orElse(""));
-        moves.addWideColumn(
-                "Move", 260, event -> NodeWords.of(event.detailWithWarnings().replaceFirst("^job \\S+ ", "")));
+        moves.addWideColumn("Move", 260, event -> NodeWords.of(event.detailWithWarnings()));
         moves.addColumn("Asked by", 110, event -> PlainText.of(event.askedBy()));
         for (SteadyTable<?> table : List.of(members, moves)) {
             table.setMinHeight(0);
@@ -127,7 +129,7 @@ public final class JobPage extends ModalLayer {
 
         state.setId("job-state");
         state.setMinWidth(USE_PREF_SIZE);
-        Controls.collapseWhenHidden(obstacle, warnings);
+        Controls.collapseWhenHidden(obstacle, warnings, newHome);
         page.setId("job-page");
         page.getStyleClass().add("job-page");
         page.setMaxWidth(WIDTH);
@@ -144,7 +146,7 @@ public final class JobPage extends ModalLayer {
                         members,
                         Controls.label("section-title", "Moves"),
                         moves,
-                        Controls.row(newHome, signal, refusal, Controls.space(), close));
+                        Controls.row(newHome, storage, signal, refusal, Controls.space(), close));
     }
 
     /** Opens the page of a job. Does nothing if the job is unknown. */
@@ -179,25 +181,39 @@ public final class JobPage extends ModalLayer {
         Optional<String> cause = cluster.access().refusalForProgramsOf(report.user());
         boolean isListed = cluster.jobs().job(job.id()).isPresent();
         title.setText(job.name());
-        state.setText(MoveProgress.of(job.total().key(), cluster.snapshot())
-                .orElse(isListed ? job.state() : "no node reports this job now"));
-        facts.setText("Job %s of %s, home %s. Started %s%s.\n%s"
+        Optional<Activity> move = cluster.snapshot().activities().stream()
+                .filter(any -> any.result().isEmpty()
+                        && (any.job().equals(Optional.of(job.id()))
+                                || any.process().equals(job.total().key())))
+                .findFirst();
+        state.setText(
+                move.map(MoveProgress::withTarget).orElse(isListed ? job.state() : "no node reports this job now"));
+        facts.setText("Job %s of %s, %s. Started %s%s.\n%s"
                 .formatted(
                         job.id(),
                         PlainText.of(report.user()),
-                        job.home(),
+                        report.image()
+                                .map(image -> "stored since " + Formats.time(image.since(), zone)
+                                        + (image.automatic() ? " until a node has room" : ""))
+                                .orElse("home " + job.home()),
                         Formats.time(report.started(), zone),
                         report.end()
                                 .map(end -> ", ended " + Formats.time(end.time(), zone))
-                                .orElse(", " + Formats.bytes(job.total().residentBytes())),
+                                .orElse(", "
+                                        + Formats.bytes(report.image()
+                                                .map(JobSnapshot.Image::bytes)
+                                                .orElse(job.total().residentBytes()))),
                         PlainText.of(report.command())));
-        obstacle.setText("Cannot get a new home: " + NodeWords.of(report.obstacle()));
+        obstacle.setText((job.isStored() ? "Note: " : "Cannot get a new home: ") + NodeWords.of(report.obstacle()));
         obstacle.setVisible(!report.obstacle().isEmpty() && !job.hasEnded());
         warnings.setText("A move may change its result: " + String.join("; ", NodeWords.condensed(report.warnings())));
         warnings.setVisible(!report.warnings().isEmpty() && !job.hasEnded());
         refusal.setText(cause.map(text -> "An order " + text).orElse(""));
         newHome.setDisable(job.hasEnded() || !isListed || cause.isPresent());
+        newHome.setVisible(!job.isStored());
         signal.setDisable(newHome.isDisable());
+        storage.setDisable(newHome.isDisable());
+        storage.show(job, move);
         showMembers(job, cluster.snapshot());
         log.refreshIfDue();
         showMoves();
@@ -237,7 +253,6 @@ public final class JobPage extends ModalLayer {
     }
 
     private boolean isOfWholeJob(ClusterEvent event) {
-        return shown.filter(job -> event.detail().startsWith("job " + job.id() + " "))
-                .isPresent();
+        return shown.filter(job -> event.job().equals(job.id())).isPresent();
     }
 }

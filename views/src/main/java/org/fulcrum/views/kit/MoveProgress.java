@@ -36,6 +36,11 @@ public final class MoveProgress {
         return snapshot.activities().stream()
                 .filter(move -> move.result().isEmpty() && move.process().equals(process))
                 .findFirst()
-                .map(move -> "goes to " + move.to() + ", " + text(move));
+                .map(MoveProgress::withTarget);
+    }
+
+    /** Returns the target and the progress of a move. */
+    public static String withTarget(Activity move) {
+        return "goes to " + move.to() + ", " + text(move);
     }
 }

@@ -91,10 +91,20 @@ public final class MaintenanceController extends PlanController {
         model.subject().ifPresent(node -> {
             model.plan(Optional.empty());
             deliver(
-                    operator.jobs().planDrain(node).thenCombine(operator.drainPlan(node), MaintenanceModel.Plan::new),
+                    operator.jobs()
+                            .planDrain(node, model.hibernates())
+                            .thenCombine(operator.drainPlan(node), MaintenanceModel.Plan::new),
                     plan -> model.plan(Optional.of(plan)),
                     model::planFailed);
         });
+    }
+
+    /** Asks for the plan with or without the storing of jobs. The answer to the other plan no longer counts. */
+    void chooseHibernation(boolean isWanted) {
+        model.hibernates(isWanted);
+        generation++;
+        isAsking = false;
+        requestPlan();
     }
 
     private <T> void deliver(CompletableFuture<T> answer, Consumer<T> answered, Consumer<String> failed) {
@@ -118,7 +128,7 @@ public final class MaintenanceController extends PlanController {
         List<String> toFree = model.subjectsToFree();
         orderForSubject(node -> sendOrder(
                 node,
-                operator.jobs().drain(node, reason.strip(), (int) deadline.toSeconds()),
+                operator.jobs().drain(node, reason.strip(), (int) deadline.toSeconds(), model.hibernates()),
                 _ -> {
                     toFree.forEach(subject -> sendFree(node, subject));
                     showSuccess(

@@ -50,12 +50,14 @@ public final class MaintenanceModel extends PlanModel {
     private String failure = "";
     private String chosenFor = "";
     private int peak;
+    private boolean hibernates;
 
     void open(String node) {
         if (!node.equals(chosenFor)) {
             choices.clear();
         }
         chosenFor = node;
+        hibernates = false;
         state = Optional.empty();
         plan = Optional.empty();
         failure = "";
@@ -151,6 +153,15 @@ public final class MaintenanceModel extends PlanModel {
 
     boolean has(String subject, Choice choice) {
         return choices.get(subject) == choice;
+    }
+
+    /** Returns whether the jobs are stored for which no node has room. */
+    boolean hibernates() {
+        return hibernates;
+    }
+
+    void hibernates(boolean isWanted) {
+        hibernates = isWanted;
     }
 
     List<String> subjectsToFree() {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import javafx.scene.control.Button;
+import javafx.scene.control.CheckBox;
 import javafx.scene.control.ComboBox;
 import javafx.scene.control.Label;
 import javafx.scene.control.TextField;
@@ -41,7 +42,8 @@ public final class MaintenanceView extends PlanView {
     private final NeedList needs;
     private final TextField reason = new TextField();
     private final ComboBox<Deadline> deadline = new ComboBox<>();
-    private final HBox options = Controls.row(new Label("Reason"), reason, new Label("Deadline"), deadline);
+    private final CheckBox hibernate = new CheckBox("Store jobs without room");
+    private final HBox options = Controls.row(new Label("Reason"), reason, new Label("Deadline"), deadline, hibernate);
     private final Button refresh =
             Controls.iconButton("maintenance-again", new FontIcon(Feather.REFRESH_CW), "Ask for the plan again");
 
@@ -56,6 +58,7 @@ public final class MaintenanceView extends PlanView {
         confirm.setOnAction(event ->
                 controller.confirm(reason.getText(), deadline.getValue().time()));
         reason.setOnAction(event -> confirm.fire());
+        hibernate.setOnAction(event -> controller.chooseHibernation(hibernate.isSelected()));
         revert.setId("maintenance-open");
         revert.setOnAction(event -> controller.reopen());
         refresh.setOnAction(event -> controller.requestPlan());
@@ -70,6 +73,10 @@ public final class MaintenanceView extends PlanView {
         reason.setTextFormatter(new TextFormatter<>(
                 change -> change.getControlNewText().length() <= NodeAvailability.MAX_REASON_CHARS ? change : null));
         HBox.setHgrow(reason, Priority.ALWAYS);
+        hibernate.setId("maintenance-hibernate");
+        hibernate.setMinWidth(USE_PREF_SIZE);
+        hibernate.setTooltip(
+                Controls.tooltip("Jobs for which no node has room hibernate, and resume as soon as there is room"));
         deadline.setId("maintenance-deadline");
         deadline.setAccessibleText("deadline");
         deadline.setTooltip(Controls.tooltip(
@@ -108,6 +115,7 @@ public final class MaintenanceView extends PlanView {
         needs.show(rows);
         needs.setVisible(!rows.isEmpty());
         options.setVisible(isPlanning);
+        hibernate.setSelected(model.hibernates());
         refresh.setVisible(isPlanning);
         revert.setText(stage == MaintenanceModel.Stage.EMPTYING ? "Stop emptying" : "Take programs again");
         showButtons(isPlanning, !availability.isOpen());

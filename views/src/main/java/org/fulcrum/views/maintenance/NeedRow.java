@@ -1,9 +1,9 @@
 package org.fulcrum.views.maintenance;
 
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -35,13 +35,10 @@ record NeedRow(
         Optional<JobEntry> job) {
     private static final int COMMAND_CHARACTERS = 48;
 
-    /** The advice for the command line at the end of a node's text. */
-    private static final Pattern ADVICE = Pattern.compile("; --nohup frees it.*");
-
     static NeedRow of(SwitchOffPlan.Step step, SnapshotIndex cluster) {
         String text = step.to().isEmpty()
                 ? "cannot move: " + String.join("; ", NodeWords.condensed(step.obstacles()))
-                : "goes to " + step.to()
+                : (step.to().equals(MoveCost.STORAGE) ? "is stored until a node has room" : "goes to " + step.to())
                         + (step.usesStream() ? ", but still needs this node for a terminal or pipe" : "")
                         + step.warnings().stream()
                                 .map(warning -> "; warning: " + NodeWords.of(warning))
@@ -97,7 +94,7 @@ record NeedRow(
                 need.subject(),
                 name,
                 figures.map(ProcessSnapshot::residentBytes).orElse(-1L),
-                move.orElse(NodeWords.cause(ADVICE.matcher(need.text()).replaceFirst(""))),
+                move.orElse(NodeWords.cause(need.text())),
                 !isOnItsWay,
                 need.kind() == NodeNeed.Kind.STREAM,
                 job);

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Access;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
@@ -50,6 +51,7 @@ final class Attention {
         DRAIN,
         DRAINED,
         SITE,
+        STORED,
         RECOMMENDATION
     }
 
@@ -137,6 +139,15 @@ final class Attention {
                 .filter(Attention::isSilent)
                 .forEach(site ->
                         all.put(idOf(Kind.SITE, site.name()), () -> silent(site).needing(access.refusalForPolicy())));
+        long overdue = cluster.jobs().all().stream()
+                .flatMap(job -> job.job().image().stream())
+                .filter(image -> image.since()
+                        .plus(Jobs.OVERDUE_AGE)
+                        .isBefore(cluster.snapshot().takenAt()))
+                .count();
+        if (overdue > 0) {
+            all.put(idOf(Kind.STORED, "jobs"), () -> overdue(overdue));
+        }
         recommendations
                 .shown()
                 .forEach(move -> all.put(
@@ -152,6 +163,15 @@ final class Attention {
         return cluster.snapshot()
                 .process(key)
                 .flatMap(program -> cluster.access().refusalForProgramsOf(program.user()));
+    }
+
+    private Row overdue(long jobs) {
+        return new Row(
+                Kind.STORED,
+                "jobs",
+                Formats.quantity(jobs, "job has", "jobs have") + " been stored for more than "
+                        + Jobs.OVERDUE_AGE.toDays() + " days",
+                new Notice.Action("Show", commands::showStoredJobs));
     }
 
     private Row drained(NodeSnapshot node) {

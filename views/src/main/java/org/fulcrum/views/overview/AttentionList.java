@@ -133,6 +133,7 @@ final class AttentionList extends VBox {
                 case MEMORY -> Feather.ALERT_TRIANGLE;
                 case DRAIN -> Feather.LOG_OUT;
                 case DRAINED -> Feather.POWER;
+                case STORED -> Feather.ARCHIVE;
                 case SILENT, SITE -> Feather.WIFI_OFF;
                 case RECOMMENDATION -> Feather.COMPASS;
             };

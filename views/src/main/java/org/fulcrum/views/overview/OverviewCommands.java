@@ -29,4 +29,7 @@ public interface OverviewCommands {
 
     /** Orders a recommended move, or shows a notice if the situation has changed. */
     void apply(Recommendation recommendation);
+
+    /** Shows the list of programs with only the stored jobs. */
+    void showStoredJobs();
 }

@@ -144,6 +144,9 @@ final class DiagnosisPanel extends ScrollPane {
     }
 
     private static String summary(JobEntry job) {
+        if (job.isStored()) {
+            return "The job is stored. Its page lets it resume.";
+        }
         return job.hasEnded()
                 ? "The job has " + job.state().replaceFirst("^(lost|merged)", "been $1") + "."
                 : String.format(

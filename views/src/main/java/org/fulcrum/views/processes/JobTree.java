@@ -42,7 +42,7 @@ record JobTree(Set<String> openJobs, boolean showsEnded) {
     List<ProgramEntry> select(List<ProgramEntry> programs, JobIndex jobs, Predicate<ProgramEntry> filter) {
         Map<String, ProgramEntry> matching = new HashMap<>();
         jobs.all().stream()
-                .filter(job -> job.hasEnded() ? showsEnded : job.isGroup())
+                .filter(job -> job.hasEnded() ? showsEnded : job.isGroup() || job.isStored())
                 .map(ProgramEntry::of)
                 .filter(filter)
                 .forEach(row -> matching.put(row.job().orElseThrow().id(), row));

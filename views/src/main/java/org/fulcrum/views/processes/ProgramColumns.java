@@ -52,9 +52,15 @@ final class ProgramColumns {
         this.zone = zone;
         orders = new ColumnOrders<>(table, ProgramListing.BY_HOME);
         sortable(table.addWideColumn("Job or program", 140, this::treeName), Comparator.comparing(ProgramEntry::name));
-        sortable(table.addHomeColumn(58, palette, p -> p.key().home()), ProgramListing.BY_HOME);
         sortable(
-                table.addNumberColumn("PID", 66, p -> Integer.toString(p.key().pid())),
+                table.addHomeColumn(
+                        58, palette, p -> p.isStored() ? "" : p.key().home()),
+                ProgramListing.BY_HOME);
+        sortable(
+                table.addNumberColumn(
+                        "PID",
+                        66,
+                        p -> p.isStored() ? "" : Integer.toString(p.key().pid())),
                 Comparator.comparingInt(p -> p.key().pid()));
         sortable(
                 table.addColumn("Runs on", 72, ProgramEntry::node),
@@ -80,7 +86,9 @@ final class ProgramColumns {
 
     private String treeName(ProgramEntry row) {
         JobIndex jobs = cluster.get().map(SnapshotIndex::jobs).orElse(null);
-        if (jobs == null || row.job().filter(JobEntry::hasEnded).isPresent()) {
+        if (jobs == null
+                || row.isStored()
+                || row.job().filter(JobEntry::hasEnded).isPresent()) {
             return row.name();
         }
         if (row.job().isPresent()) {

@@ -25,7 +25,8 @@ class RepeatedEventsTest {
                 "",
                 result,
                 "n" + minutesAgo + " is full",
-                List.of());
+                List.of(),
+                "");
     }
 
     @Test

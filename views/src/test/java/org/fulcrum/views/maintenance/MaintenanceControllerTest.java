@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.fulcrum.runtime.api.DrainPlan;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
@@ -94,5 +95,23 @@ class MaintenanceControllerTest {
         operator.jobs.answer("state n1", new OperatorException("timeout", "no answer"));
 
         assertEquals("", verdict());
+    }
+
+    @Test
+    void jobsWithoutRoomAreStoredOnlyIfTheUserChoosesThat() {
+        open(false);
+        controller.chooseHibernation(true);
+        operator.jobs.answer(
+                "plan n1 hibernate",
+                new SwitchOffPlan(
+                        List.of(new SwitchOffPlan.Step(
+                                "j-1", "sim", MoveCost.STORAGE, 1, 1, List.of(), false, List.of())),
+                        List.of(),
+                        List.of()));
+        operator.planRequests.getLast().complete(new DrainPlan("n1", List.of(), List.of(), 0, 0));
+
+        assertEquals("is stored until a node has room", model.rows().getFirst().text());
+        controller.confirm("", Duration.ZERO);
+        assertEquals("drain n1 0 hibernate", operator.jobs.requests.getLast());
     }
 }

@@ -3,6 +3,7 @@ package org.fulcrum.views.overview;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.junit.jupiter.api.Test;
@@ -90,5 +92,18 @@ class AttentionTest {
         SnapshotIndex cluster = new SnapshotIndex(snapshot);
         recommendations.apply(cluster);
         return attention.of(cluster);
+    }
+
+    @Test
+    void onlyJobsThatAreStoredForOver30DaysNeedAttention() {
+        SnapshotIndex cluster = ScriptedJobs.index(
+                Samples.cluster(),
+                "admin",
+                ScriptedJobs.stored("j-a", "n1", Samples.TAKEN_AT.minus(Duration.ofDays(31))),
+                ScriptedJobs.stored("j-b", "n1", Samples.TAKEN_AT.minus(Duration.ofDays(29))));
+
+        assertEquals(
+                List.of("1 job has been stored for more than 30 days"),
+                attention.of(cluster).rows().stream().map(Attention.Row::text).toList());
     }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * The jobs whose home is one node.
  *
- * @param jobs the living jobs, and the latest jobs that have ended
+ * @param jobs the living jobs, and the latest jobs that have ended; the first node of a site adds the stored jobs
  * @param obstacles why single processes cannot move, by pid
  * @param switchOff whether the machine is safe to switch off; empty from a node of release 0.2
  */

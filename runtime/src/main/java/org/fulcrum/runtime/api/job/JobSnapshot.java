@@ -9,11 +9,13 @@ import java.util.Optional;
  * A job, as its home node reports it.
  *
  * @param name name that the user has given; may be empty
- * @param state {@code running}, {@code moving}, {@code in-doubt}, {@code ended}, {@code lost} or {@code merged}
+ * @param state {@code running}, {@code moving}, {@code stored}, {@code in-doubt}, {@code ended}, {@code lost} or
+ *     {@code merged}
  * @param members the processes, the first process first; empty after the end
  * @param end how the job has ended; empty while it lives
  * @param obstacle why the job cannot get a new home; empty if nothing is known to prevent this
  * @param warnings what the job may notice at a new home; empty from a node of release 0.2
+ * @param image empty unless the job is in the checkpoint directory
  */
 public record JobSnapshot(
         JobKey key,
@@ -25,7 +27,8 @@ public record JobSnapshot(
         Instant started,
         Optional<End> end,
         String obstacle,
-        List<String> warnings) {
+        List<String> warnings,
+        Optional<Image> image) {
     /**
      * A process of a job.
      *
@@ -38,9 +41,28 @@ public record JobSnapshot(
     /** The end of a job. {@code text} is its status or the cause, such as {@code status 0}. */
     public record End(Instant time, String text) {}
 
+    /** A job in the checkpoint directory. An {@code automatic} one resumes as soon as a node has room. */
+    public record Image(Instant since, long bytes, boolean automatic) {}
+
     /** Copies the lists. */
     public JobSnapshot {
         members = List.copyOf(members);
         warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
+        image = Objects.requireNonNullElse(image, Optional.empty());
+    }
+
+    /** Creates a job that is not stored. */
+    public JobSnapshot(
+            JobKey key,
+            String name,
+            String state,
+            String user,
+            String command,
+            List<Member> members,
+            Instant started,
+            Optional<End> end,
+            String obstacle,
+            List<String> warnings) {
+        this(key, name, state, user, command, members, started, end, obstacle, warnings, Optional.empty());
     }
 }

@@ -3,15 +3,12 @@ package org.fulcrum.runtime.cluster.codec;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
-import java.util.List;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.job.JobOwner;
-import org.fulcrum.runtime.job.JobTicket;
+import org.fulcrum.runtime.remotestart.JobOwner;
+import org.fulcrum.runtime.remotestart.JobTicket;
 
 /** Layouts of the messages about jobs. */
 final class JobLayouts {
-    private static final List<JobRequest.Kind> KINDS = List.of(JobRequest.Kind.values());
 
     private JobLayouts() {}
 
@@ -20,24 +17,10 @@ final class JobLayouts {
                 1,
                 (out, m) -> {
                     out.writeLong(m.id());
-                    WireFields.constant(out, KINDS, m.request().kind());
-                    WireFields.text(out, m.request().job());
-                    out.writeInt(m.request().pid());
-                    WireFields.text(out, m.request().text());
-                    out.writeInt(m.request().number());
-                    out.writeBoolean(m.request().nohup());
-                    out.writeBoolean(m.request().allowsCpuMismatch());
+                    JobRequestFields.of(m.request()).write(out);
                 },
                 in -> new ControlMessage.JobControlQuestion(
-                        in.readLong(),
-                        new JobRequest(
-                                WireFields.constant(in, KINDS),
-                                WireFields.text(in),
-                                in.readInt(),
-                                WireFields.text(in),
-                                in.readInt(),
-                                in.readBoolean(),
-                                in.readBoolean())));
+                        in.readLong(), JobRequestFields.read(in).request()));
     }
 
     static MessageLayout<ControlMessage.JobControlAnswer> controlAnswer() {

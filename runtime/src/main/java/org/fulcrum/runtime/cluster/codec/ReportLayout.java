@@ -15,12 +15,14 @@ import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.platform.NodeReading;
 
 /**
- * Layout of {@link NodeReport} and its parts on the wire. Version 8 appends the rounds of moves. A report without
- * rounds keeps version 7, which release 0.1 reads.
+ * Layout of {@link NodeReport} and its parts on the wire. Version 8 appends the rounds of moves, and version 9 their
+ * jobs. A report without either keeps version 7, which release 0.1 reads.
  */
 final class ReportLayout {
     private static final List<Residency> RESIDENCIES = List.of(Residency.values());
     private static final List<MovePhase> PHASES = List.of(MovePhase.values());
+    private static final int ROUNDS = 1;
+    private static final int JOBS = 2;
     private static final int MIN_HOME_BYTES = 88;
     private static final int MIN_GUEST_BYTES = 74;
     private static final int MIN_ACTIVITY_BYTES = 46;
@@ -29,7 +31,7 @@ final class ReportLayout {
 
     static MessageLayout<NodeReport> layout() {
         return new MessageLayout<>(
-                7, 8, r -> r.hasRounds() ? 8 : 7, ReportLayout::write, (in, version) -> read(in, version >= 8));
+                7, 9, r -> 7 + appendices(r), ReportLayout::write, (in, version) -> read(in, version - 7));
     }
 
     static MessageLayout<ControlMessage.ListsQuestion> listsQuestion() {
@@ -40,13 +42,13 @@ final class ReportLayout {
     static MessageLayout<ControlMessage.ListsAnswer> listsAnswer() {
         return new MessageLayout<>(
                 1,
-                2,
-                m -> m.report().hasRounds() ? 2 : 1,
+                3,
+                m -> 1 + appendices(m.report()),
                 (out, m) -> {
                     out.writeLong(m.id());
                     write(out, m.report());
                 },
-                (in, version) -> new ControlMessage.ListsAnswer(in.readLong(), read(in, version >= 2)));
+                (in, version) -> new ControlMessage.ListsAnswer(in.readLong(), read(in, version - 1)));
     }
 
     private static void write(Output out, NodeReport r) {
@@ -67,20 +69,29 @@ final class ReportLayout {
         WireFields.text(out, r.site());
         WireFields.list(out, r.partners(), WireFields::text);
         out.writeDouble(r.foreignDemand());
-        if (r.hasRounds()) {
+        if (appendices(r) >= ROUNDS) {
             for (Activity a : r.activities()) {
                 out.writeByte(a.copy().round());
                 out.writeLong(a.copy().remainingMillis());
                 out.writeByte(a.copy().runPercent());
             }
         }
+        if (appendices(r) >= JOBS) {
+            r.activities().forEach(a -> WireFields.optional(out, a.job(), WireFields::text));
+        }
     }
 
-    private static NodeReport read(Input in, boolean hasRounds) {
+    private static int appendices(NodeReport r) {
+        return r.activities().stream().anyMatch(a -> a.job().isPresent()) ? JOBS : r.hasRounds() ? ROUNDS : 0;
+    }
+
+    private static NodeReport read(Input in, int appendices) {
         NodeReport r = read(in);
-        return hasRounds
-                ? r.withRounds(_ -> new Activity.Copy(in.readByteUnsigned(), in.readLong(), in.readByteUnsigned()))
-                : r;
+        if (appendices >= ROUNDS) {
+            r = r.withActivities(
+                    a -> a.with(new Activity.Copy(in.readByteUnsigned(), in.readLong(), in.readByteUnsigned())));
+        }
+        return appendices >= JOBS ? r.withActivities(a -> a.ofJob(WireFields.optional(in, WireFields::text))) : r;
     }
 
     private static NodeReport read(Input in) {

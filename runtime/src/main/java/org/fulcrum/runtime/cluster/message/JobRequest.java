@@ -3,56 +3,108 @@ package org.fulcrum.runtime.cluster.message;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.security.Caller;
 
-/**
- * A question or an order about the jobs of one node.
- *
- * @param job id of the job, or empty
- * @param pid a process of the asked node, or 0. In an order, the first process of the job
- * @param text target of a move, or reason of a drain; may be empty
- * @param number a signal, the wanted pause of a move in milliseconds, or the seconds until the deadline of a drain; 0
- *     for none
- */
-public record JobRequest(
-        Kind kind, String job, int pid, String text, int number, boolean nohup, boolean allowsCpuMismatch) {
-    /** The kinds of requests. The order is part of the wire format. */
-    public enum Kind {
-        /** Lists all jobs, or the job with an id. */
-        LIST,
-        /** Returns the id of the job of a process. */
-        IDENTIFY,
-        EXPLAIN,
-        MIGRATE,
-        KILL,
-        RESUME,
-        DISCARD,
-        DRAIN,
-        DRAIN_PLAN,
-        DRAIN_STATE,
-        /** Lists the processes of users that Fulcrum does not manage. */
-        UNMANAGED,
-        /** Lists the jobs as a console needs them. */
-        OVERVIEW,
-        /** Frees the job that {@code text} names from the streams of a drained node. */
-        FREE,
-        /** Sends a host the limits of a Slurm job, as JSON in {@code text}. The answer has the usage of its guests. */
-        SLURM_LIMITS;
-
-        /** Returns whether the answer may take longer than the timeout of a question. */
-        public boolean isSlow() {
-            return this == EXPLAIN || this == MIGRATE || this == DRAIN_PLAN || this == RESUME || this == DISCARD;
-        }
+/** A question or an order about jobs, for one node. */
+public sealed interface JobRequest {
+    /** Returns whether the answer may take longer than the timeout of a question. */
+    default boolean isSlow() {
+        return this instanceof Explain
+                || this instanceof Migrate
+                || this instanceof DrainPlan
+                || this instanceof Resolve
+                || this instanceof OfStorage;
     }
+
+    /** Returns whether a node of release 0.2 can read the request. */
+    default boolean isOfRelease02() {
+        return !(this instanceof OfStorage
+                || this instanceof Drain drain && drain.options.hibernates
+                || this instanceof DrainPlan plan && plan.options.hibernates);
+    }
+
+    /**
+     * A move of a job. It fails if the job has a new home by now.
+     *
+     * @param pid the first process of the job on the asked node
+     * @param to a node or {@code best}; may be empty in an examination
+     */
+    record Move(String job, int pid, String to, boolean nohup, boolean allowsCpuMismatch) {}
+
+    /**
+     * The options of a drain that gives all jobs new homes.
+     *
+     * @param deadlineSeconds time until the switch-off; 0 for none
+     * @param hibernates stores the jobs for which no node has room
+     */
+    record DrainOptions(int deadlineSeconds, boolean nohup, boolean hibernates) {}
+
+    /** Lists the job with an id, or all jobs if the id is empty. */
+    record ListJobs(String job) implements JobRequest {}
+
+    /** Returns the id of the job of a process. */
+    record Identify(int pid) implements JobRequest {}
+
+    /** Examines a move. */
+    record Explain(Move move) implements JobRequest {}
+
+    /** Moves a job. The wanted pause is 0 for that of the policy. */
+    record Migrate(Move move, int pauseMillis) implements JobRequest {}
+
+    /** Signals a job. {@code pid} is its first process. */
+    record Kill(String job, int pid, int signal) implements JobRequest {}
+
+    /** Resumes or discards the copy of a job whose move is in doubt. */
+    record Resolve(String job, boolean resumes) implements JobRequest {}
+
+    /** Lets all jobs leave the node. */
+    record Drain(DrainOptions options, String reason) implements JobRequest {}
+
+    /** Returns the preview of a drain. */
+    record DrainPlan(DrainOptions options) implements JobRequest {}
+
+    /** Returns the progress of the drain. */
+    record DrainState() implements JobRequest {}
+
+    /** Lists the processes of users that Fulcrum does not manage. */
+    record Unmanaged() implements JobRequest {}
+
+    /** Lists the jobs as a console needs them. */
+    record Overview() implements JobRequest {}
+
+    /** Frees a job from the streams of a drained node. The subject is that of a {@code NodeNeed}. */
+    record Free(String subject) implements JobRequest {}
+
+    /** Sends a host the limits of a Slurm job. The answer has the usage of its guests. */
+    record SlurmLimits(String job, String json) implements JobRequest {}
+
+    /** A request that needs the checkpoint directory. Except for {@link Hibernate}, any node can answer it. */
+    sealed interface OfStorage extends JobRequest {}
+
+    /** Stores a job. {@code pid} is its first process. */
+    record Hibernate(String job, int pid, boolean nohup) implements OfStorage {}
+
+    /** Lists the stored job with an id, or all stored jobs if the id is empty. */
+    record ListStored(String job) implements OfStorage {}
+
+    /** Lets a stored job continue on a node, or on the {@code best} one. */
+    record Resume(String job, String to, boolean acceptsChangedFiles, boolean allowsCpuMismatch) implements OfStorage {}
+
+    /** Cancels the resume of a job on the asked node. */
+    record CancelResume(String job) implements OfStorage {}
+
+    /** Ends a stored job with a signal. */
+    record KillStored(String job, int signal) implements OfStorage {}
+
+    /**
+     * Returns how the node sees the checkpoint directory. With {@code reseals}, it first seals all jobs with its newest
+     * key.
+     */
+    record CheckStore(boolean reseals) implements OfStorage {}
 
     /** Answers requests about jobs. Runs on virtual threads, and may block. */
     @FunctionalInterface
-    public interface Handler {
+    interface Handler {
         /** Carries out a request whose caller has the necessary role. */
         ControlMessage.Answer answer(ControlMessage.JobControlQuestion question, Caller caller)
                 throws OperatorException;
-    }
-
-    /** Returns a request without options. */
-    public static JobRequest of(Kind kind, String job, int pid) {
-        return new JobRequest(kind, job, pid, "", 0, false, false);
     }
 }

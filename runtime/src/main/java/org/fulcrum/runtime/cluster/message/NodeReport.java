@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -195,10 +194,9 @@ public record NodeReport(
         return activities.stream().anyMatch(move -> move.copy().round() > 0);
     }
 
-    /** Returns this report with another progress of the rounds of each move. */
-    public NodeReport withRounds(Function<Activity, Activity.Copy> rounds) {
-        List<Activity> moves =
-                activities.stream().map(move -> move.with(rounds.apply(move))).toList();
+    /** Returns this report with changed moves. */
+    public NodeReport withActivities(UnaryOperator<Activity> change) {
+        List<Activity> moves = activities.stream().map(change).toList();
         return with(
                 incarnation, changes, homes, guests, moves, unlistedProcesses, availability, recommendations, partners);
     }

@@ -15,12 +15,14 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodePartners;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.group.NodeAddress;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
@@ -31,14 +33,14 @@ import org.fulcrum.runtime.cluster.message.ProtocolOffer;
 import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.cluster.request.OpenQuestions.OpenQuestion;
-import org.fulcrum.runtime.job.JobOwner;
-import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
+import org.fulcrum.runtime.remotestart.JobOwner;
+import org.fulcrum.runtime.remotestart.JobTicket;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Credentials;
 import org.jgroups.Address;
@@ -239,6 +241,15 @@ public final class NodeRequests implements Peers, AutoCloseable {
         return !directory.runsEarlierRelease(node);
     }
 
+    /** Returns false if a node is known to run a release without stored jobs. */
+    public boolean storesJobs(String node) {
+        return directory
+                .address(node)
+                .flatMap(NodeAddress::releaseOf)
+                .map(NodeRelease.V0_2::isBefore)
+                .orElse(true);
+    }
+
     /** Returns the stream port of another node; empty if the node is unknown. */
     public Optional<InetSocketAddress> streamPort(String node) {
         try {
@@ -388,6 +399,12 @@ public final class NodeRequests implements Peers, AutoCloseable {
                 return CompletableFuture.completedFuture(new ControlMessage.ErrorAnswer(
                         request.question().id(), "other-release", "node " + node + " runs a release before 0.2"));
             }
+        }
+        if (request.question() instanceof ControlMessage.JobControlQuestion q
+                && !q.request().isOfRelease02()
+                && !storesJobs(node)) {
+            return CompletableFuture.completedFuture(new ControlMessage.ErrorAnswer(
+                    q.id(), "other-release", "node " + node + " runs a release before 0.3, which cannot store jobs"));
         }
         try {
             access.check(node, request);

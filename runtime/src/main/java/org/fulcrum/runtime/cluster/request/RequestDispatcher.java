@@ -115,7 +115,7 @@ final class RequestDispatcher {
                                 : new ControlMessage.ErrorAnswer(id, "internal", failed.toString())));
             } else {
                 if (request.question() instanceof ControlMessage.JobControlQuestion q
-                        && q.request().kind().isSlow()) {
+                        && q.request().isSlow()) {
                     reply.accept(new ControlMessage.MoveAccepted(id));
                 }
                 finish.accept(carryOutAndRecord(peer, address, request));

@@ -58,7 +58,7 @@ public final class BestNode {
         if (now.isPresent() && !isBetter(there.get(), now.get())) {
             return new Choice(
                     current.map(NodeView::name),
-                    "stays: " + describe(now.get()) + "; next best " + describe(there.get()));
+                    "no node is better than " + describe(now.get()) + "; next best " + describe(there.get()));
         }
         String comparison = now.map(p -> "; now " + describe(p)).orElse("");
         return new Choice(Optional.of(there.get().node().name()), describe(there.get()) + comparison);

@@ -10,6 +10,8 @@ public final class ConfigKeys {
             "audit.file",
             "automation",
             "bind.address",
+            "checkpoint.directory",
+            "checkpoint.key",
             "cluster.key",
             "cluster.name",
             "cluster.port",

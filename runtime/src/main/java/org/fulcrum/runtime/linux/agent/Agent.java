@@ -2,6 +2,9 @@ package org.fulcrum.runtime.linux.agent;
 
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_DUMPABLE;
+import static org.fulcrum.runtime.abi.ProcessFlags.P_PIDFD;
+import static org.fulcrum.runtime.abi.ProcessFlags.WEXITED_ALL;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
@@ -17,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.proc.KernelText;
@@ -25,7 +29,7 @@ import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
-import org.fulcrum.runtime.platform.job.JobUser;
+import org.fulcrum.runtime.platform.JobUser;
 
 /** A process that executes system calls for the runtime (native-btl/keeper). It ends when this object is closed. */
 public final class Agent implements SystemCalls, AutoCloseable {
@@ -104,6 +108,24 @@ public final class Agent implements SystemCalls, AutoCloseable {
     @Override
     public long call(int nr, Object... arguments) {
         return receive(send(nr, arguments));
+    }
+
+    /** Starts a call, and returns a function that waits for its result. No other call may come between the two. */
+    public LongSupplier begin(int nr, Object... arguments) {
+        PackedArguments packed = send(nr, arguments);
+        return () -> receive(packed);
+    }
+
+    /** Returns a pidfd of a process that has ended, as a descriptor of the runtime. */
+    public int pidfdOfEndedChild() {
+        int copy;
+        try (Agent child = fork(0, 0, SIGCHLD)) {
+            copy = Descriptors.pidfd(child.localPid());
+        }
+        int given = give(copy);
+        require("waitid", Nr.WAITID, P_PIDFD, given, 0, WEXITED_ALL);
+        call(Nr.CLOSE, given);
+        return copy;
     }
 
     /** Starts a call from which the agent does not return. */

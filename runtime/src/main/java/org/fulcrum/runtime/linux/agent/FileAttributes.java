@@ -11,17 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.platform.job.ScratchEntry;
+import org.fulcrum.runtime.platform.Numbered;
 
 /** Reads and writes the extended attributes that a user may set, including ACLs (xattr(7)). */
 public final class FileAttributes {
     /** An agent's call carries at most 64 KiB, including the path. */
     private static final int MAX_BYTES = 56 << 10;
 
+    /** An extended attribute. Both texts have one character per byte. */
+    public record Attribute(
+            @Numbered(1) String name, @Numbered(2) String value) {}
+
     private FileAttributes() {}
 
     /** Returns the attributes of a regular file or a directory, sorted by name. */
-    public static List<ScratchEntry.Attribute> of(UserAgent agent, String path) {
+    public static List<Attribute> of(UserAgent agent, String path) {
         List<String> names = names(agent, path);
         if (names.isEmpty()) {
             return List.of();
@@ -29,7 +33,7 @@ public final class FileAttributes {
         // The user's own file may be unreadable, so the runtime reads the values.
         try (DescriptorPool pool = new DescriptorPool()) {
             int fd = pool.add(agent.tryRead(path, O_NONBLOCK));
-            List<ScratchEntry.Attribute> attributes = new ArrayList<>();
+            List<Attribute> attributes = new ArrayList<>();
             for (String name : fd < 0 ? List.<String>of() : names) {
                 ByteBuffer value = struct(MAX_BYTES);
                 int bytes = RUNTIME.require(
@@ -39,7 +43,7 @@ public final class FileAttributes {
                         name,
                         value,
                         MAX_BYTES);
-                attributes.add(new ScratchEntry.Attribute(name, text(value, bytes)));
+                attributes.add(new Attribute(name, text(value, bytes)));
             }
             return attributes;
         }
@@ -67,8 +71,8 @@ public final class FileAttributes {
     }
 
     /** Gives attributes to a file that the user may write. An ACL comes last, because it can take that right away. */
-    public static void set(UserAgent agent, String path, List<ScratchEntry.Attribute> attributes) {
-        for (ScratchEntry.Attribute attribute : attributes.reversed()) {
+    public static void set(UserAgent agent, String path, List<Attribute> attributes) {
+        for (Attribute attribute : attributes.reversed()) {
             agent.require(
                     "setting the attribute " + attribute.name() + " of " + path,
                     Nr.SETXATTR,

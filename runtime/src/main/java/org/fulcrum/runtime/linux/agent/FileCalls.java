@@ -8,6 +8,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.PATH_MAX;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.abi.StatLayout.S_IWUSR;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
@@ -17,9 +18,11 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.Set;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /** Small questions about files and descriptors. */
 public final class FileCalls {
@@ -32,6 +35,11 @@ public final class FileCalls {
     private static final int STATFS_FLAGS = 80;
     private static final long NFS_MAGIC = 0x6969;
     private static final long FUSE_MAGIC = 0x6573_5546;
+    private static final int COMPARED_BYTES = 128 << 10;
+
+    /** NFS, Lustre, GPFS, BeeGFS, Ceph, PanFS and SMB. */
+    private static final Set<Long> NETWORK_MAGICS =
+            Set.of(NFS_MAGIC, 0x0bd0_0bd0L, 0x4750_4653L, 0x1983_0326L, 0x00c3_6400L, 0xaad7_aaeaL, 0xfe53_4d42L);
 
     private FileCalls() {}
 
@@ -146,6 +154,30 @@ public final class FileCalls {
                                 ? Long.MAX_VALUE
                                 : system.getLong(STATFS_AVAILABLE_BLOCKS) * system.getLong(STATFS_BLOCK_BYTES),
                         system.getLong(STATFS_FILES) == 0 ? Long.MAX_VALUE : system.getLong(STATFS_FREE_FILES)));
+    }
+
+    /** Returns whether two descriptors of the runtime lead to regular files with the same bytes. */
+    public static boolean haveSameBytes(int first, int second) {
+        FileStatus status = FileStatus.of(first);
+        if (status.type() != S_IFREG || status.size() != FileStatus.of(second).size()) {
+            return false;
+        }
+        NativeMemory parts = new NativeMemory(2L * COMPARED_BYTES);
+        for (long offset = 0; offset < status.size(); offset += COMPARED_BYTES) {
+            int bytes = (int) Math.min(COMPARED_BYTES, status.size() - offset);
+            if (Kernel.call(Nr.PREAD64, first, parts.address(), bytes, offset) != bytes
+                    || Kernel.call(Nr.PREAD64, second, parts.at(COMPARED_BYTES), bytes, offset) != bytes
+                    || !parts.buffer().slice(0, bytes).equals(parts.buffer().slice(COMPARED_BYTES, bytes))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether a path is on a file system that several machines usually mount. */
+    public static boolean isOnNetwork(SystemCalls calls, String path) {
+        ByteBuffer system = struct(STATFS_BYTES);
+        return calls.call(Nr.STATFS, path, system) == 0 && NETWORK_MAGICS.contains(system.getLong(0));
     }
 
     /** Returns the last name of a path. */

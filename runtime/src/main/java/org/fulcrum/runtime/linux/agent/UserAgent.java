@@ -20,11 +20,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.platform.job.JobUser;
+import org.fulcrum.runtime.platform.JobUser;
 
 /** An agent with exactly the rights of a job's user. It makes all calls that name the user's files. */
 public final class UserAgent implements SystemCalls, AutoCloseable {
@@ -70,6 +71,16 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
     @Override
     public long call(int nr, Object... arguments) {
         return agent.call(nr, arguments);
+    }
+
+    /** See {@link Agent#begin}. */
+    public LongSupplier begin(int nr, Object... arguments) {
+        return agent.begin(nr, arguments);
+    }
+
+    /** Copies a descriptor of the runtime into the agent. Returns its number there. */
+    public int give(int fd) {
+        return agent.give(fd);
     }
 
     /** Moves a descriptor of the agent into the runtime. Returns its number there. */

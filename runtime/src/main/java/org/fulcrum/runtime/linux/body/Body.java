@@ -3,7 +3,6 @@ package org.fulcrum.runtime.linux.body;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,7 @@ import org.fulcrum.runtime.linux.proc.SleepTimes;
 import org.fulcrum.runtime.linux.state.AwaitedAmount;
 import org.fulcrum.runtime.linux.state.Capture;
 import org.fulcrum.runtime.linux.state.InterruptedWaits;
-import org.fulcrum.runtime.linux.state.RegisterRoom;
+import org.fulcrum.runtime.linux.state.ProcessRestore;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
 import org.fulcrum.runtime.linux.state.ThreadRebuild;
 import org.fulcrum.runtime.linux.state.ThreadTimers;
@@ -47,14 +46,13 @@ import org.fulcrum.runtime.linux.state.UsageTable;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
-import org.fulcrum.runtime.linux.trace.BreakpointGuard;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.trace.HomeVdso;
 import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Ptrace;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.Tracer;
 import org.fulcrum.runtime.linux.trace.Vdso;
-import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OpenMemory;
 import org.fulcrum.runtime.platform.PageRuns;
@@ -219,28 +217,15 @@ public final class Body implements AutoCloseable {
                 layout.finish();
                 layout = null;
             }
-            UsageHooks hooks = new UsageHooks(
-                    process,
-                    CLibrary.of(captured.mappings(), captured.memoryMap().getFirst()));
-            ProcessImage image = hooks.install(processorMasks.takeFrom(captured), vdso());
-            RegisterRoom.ensure(process, image);
-            new InterruptedWaits(process).awaitTimeOfCapture(image);
-            rawLeadNanos.ifPresent(hooks::setRawLead);
+            ProcessRestore restore = ProcessRestore.of(process, captured, vdso());
+            UsageHooks hooks = restore.hooks();
+            ProcessImage image =
+                    restore.inNewProcess(processorMasks.takeFrom(captured), rawLeadNanos, this::createThreads);
             ThreadRebuild threads =
                     new ThreadRebuild(process, new InterruptedWaits(process).withTimeoutsAfterMove(image));
             completedAtNanos = System.nanoTime();
-            int courier = courierTid(image);
-            ThreadRebuild.registerBarriers(process);
-            ThreadRebuild.create(
-                    process,
-                    Stream.concat(image.tids().stream(), Stream.of(courier)).toList());
-            process.setCourier(courier);
-            threads.restoreSignalActions();
-            new BreakpointGuard(process).remove(image.signalActions());
             threads.setName();
-            threads.restoreKernelState();
             arrival = new ArrivalSettings(process, image);
-            new ThreadTimers(process).rebuild(image);
             Notifications notifications = installFilter(hasMailbox, hooks.afterLocalCall());
             missingUsage = carried.since(UsageReader.ofNewBody(process));
             if (UsageTable.fits(missingUsage)) {
@@ -252,6 +237,14 @@ public final class Body implements AutoCloseable {
         });
     }
 
+    private void createThreads(ProcessImage image) {
+        int courier = courierTid(image);
+        ThreadRebuild.create(
+                process,
+                Stream.concat(image.tids().stream(), Stream.of(courier)).toList());
+        process.setCourier(courier);
+    }
+
     private HomeVdso vdso() {
         return Objects.requireNonNull(vdso, "the body has no memory mappings yet");
     }
@@ -260,11 +253,9 @@ public final class Body implements AutoCloseable {
      * Returns a tid for the courier, the runtime's own thread in the body. The tid is close to pid_max, so that no
      * thread of the program has it.
      */
-    private static int courierTid(ProcessImage image) throws IOException {
-        // Files.readString does not work here: it reads one byte first, but a sysctl file returns its value only to the
-        // first read.
+    private static int courierTid(ProcessImage image) {
         int max = Integer.parseInt(
-                Files.readAllLines(Path.of("/proc/sys/kernel/pid_max")).getFirst());
+                KernelFiles.read(Path.of("/proc/sys/kernel/pid_max")).strip());
         int tid = max - COURIER_BELOW_PID_MAX;
         while (isTidUsed(image, tid)) {
             tid--;

@@ -7,9 +7,8 @@ import org.fulcrum.runtime.linux.memory.FileViews;
 import org.fulcrum.runtime.linux.memory.MemoryLayout;
 import org.fulcrum.runtime.linux.memory.ReadOnlyFiles;
 import org.fulcrum.runtime.linux.state.InterruptedWaits;
+import org.fulcrum.runtime.linux.state.ProcessRestore;
 import org.fulcrum.runtime.linux.state.SettingsCalls;
-import org.fulcrum.runtime.linux.state.ThreadRebuild;
-import org.fulcrum.runtime.linux.state.ThreadTimers;
 import org.fulcrum.runtime.linux.state.UnstartedTransfers;
 import org.fulcrum.runtime.linux.state.UsageHooks;
 import org.fulcrum.runtime.linux.trace.HomeVdso;
@@ -67,13 +66,8 @@ final class HomeRebuild {
     ProcessImage restoreState(ProcessImage captured, ProcessUsage usedAway) {
         ProcessImage continued = new UnstartedTransfers(process)
                 .withBegunTransfers(new InterruptedWaits(process).withTimeoutsAfterMove(captured));
-        ProcessImage image = usageHooks.install(continued, vdso);
+        ProcessImage image = new ProcessRestore(process, usageHooks, vdso).inDeputy(continued);
         usageHooks.add(usedAway);
-        ThreadRebuild threads = new ThreadRebuild(process, image);
-        threads.restoreSignalActions();
-        threads.restoreKernelState();
-        ThreadRebuild.registerBarriers(process);
-        new ThreadTimers(process).start(image);
         new SettingsCalls(process).apply(process.leader(), image.settings());
         return image;
     }

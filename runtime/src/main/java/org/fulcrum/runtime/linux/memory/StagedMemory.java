@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux.memory;
 
+import static org.fulcrum.runtime.abi.MapFlags.MADV_DOFORK;
 import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_GROWSDOWN;
@@ -194,6 +195,13 @@ public final class StagedMemory implements AutoCloseable {
             }
             done += written;
         }
+    }
+
+    /**
+     * Lets the later children of the process inherit the pages. Each of them can then take its part by {@link #adopt}.
+     */
+    public synchronized void passToChildren() {
+        calls.call(Nr.MADVISE, MemoryArea.STAGING_START, nextPlace - MemoryArea.STAGING_START, MADV_DOFORK);
     }
 
     /** Ends the staging. Returns the work that gives the kept pages of a captured program their real addresses. */

@@ -22,7 +22,7 @@ final class PagemapFile implements AutoCloseable {
     private static final int CHUNK_BYTES = 1 << 19;
     static final long PRESENT = 1L << 63;
     private static final long SWAPPED = 1L << 62;
-    private static final long FILE_OR_SHARED = 1L << 61;
+    static final long FILE_OR_SHARED = 1L << 61;
     private static final long GUARD = 1L << 58;
     static final long EXCLUSIVE = 1L << 56;
     private static final long SOFT_DIRTY = 1L << 55;

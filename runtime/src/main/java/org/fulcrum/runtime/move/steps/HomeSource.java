@@ -13,6 +13,7 @@ import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.CommandLine;
 import org.fulcrum.runtime.linux.state.UsageReader;
+import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.move.rules.Finding;
@@ -123,7 +124,7 @@ final class HomeSource implements MoveSource, StoppedProcess {
         if (!process.wasPrivilegedAtOrder() && process.isPrivileged()) {
             throw new MoveFailed(Finding.PRIVILEGED.code(), NEW_PRIVILEGES);
         }
-        return CaptureSequence.capture(process.key(), this, files::missingFor, precopy.selectorOf(0));
+        return CaptureSequence.capture(this, files::missingFor, precopy.selectorOf(0));
     }
 
     @Override
@@ -136,6 +137,11 @@ final class HomeSource implements MoveSource, StoppedProcess {
         peaks = UsageReader.peaks(process.pid()); // before the capture maps the scratch region
         capturedImage = frozen().capture(record);
         return capturedImage;
+    }
+
+    @Override
+    public ProcessImage forTarget(ProcessImage actual) {
+        return Mailboxes.imageForMove(process.key(), actual);
     }
 
     @Override

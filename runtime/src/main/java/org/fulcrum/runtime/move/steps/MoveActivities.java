@@ -50,7 +50,15 @@ public final class MoveActivities {
         return timing.orPause(limits.get().pauseMillis());
     }
 
-    /** Lists a new move. The move of a job has the key of its first process. */
+    /** Lists the move of a whole job, under the key of its first process. */
+    public MoveProgress beginJob(
+            String jobId, ProcessKey first, String from, String to, MoveCause cause, MoveTiming timing) {
+        MoveProgress progress = begin(first, from, to, Activity.reasonOfJob(jobId), cause, timing);
+        progress.belongsTo(jobId);
+        return progress;
+    }
+
+    /** Lists a new move. */
     public MoveProgress begin(
             ProcessKey process, String from, String to, String why, MoveCause cause, MoveTiming timing) {
         MoveProgress progress =

@@ -28,6 +28,7 @@ public final class MoveProgress implements Precopy.Observer {
     private final String from;
     private final String to;
     private final String why;
+    private volatile Optional<String> job = Optional.empty();
     private final MoveTiming timing;
     private final Runnable onChange;
     private final long startNanos = System.nanoTime();
@@ -63,6 +64,10 @@ public final class MoveProgress implements Precopy.Observer {
         this.onChange = onChange;
     }
 
+    void belongsTo(String jobId) {
+        job = Optional.of(jobId);
+    }
+
     public long id() {
         return id;
     }
@@ -85,9 +90,7 @@ public final class MoveProgress implements Precopy.Observer {
 
     @Override
     public boolean continues(PrecopyStatus status) throws IOException {
-        if (cancellation.isPresent()) {
-            throw new IOException(cancellation.get().text());
-        }
+        requireWanted();
         boolean isNewRound = status.round() != rounds.round();
         rounds = status;
         if (isNewRound) {
@@ -120,6 +123,13 @@ public final class MoveProgress implements Precopy.Observer {
         interruptions.add(interruption);
     }
 
+    /** Makes a transfer fail if the move is cancelled. */
+    public void requireWanted() throws IOException {
+        if (cancellation.isPresent()) {
+            throw new IOException(cancellation.get().text());
+        }
+    }
+
     public void failIfCancelled() throws MoveFailed {
         if (cancellation.isPresent()) {
             throw new MoveFailed(CANCELLED, cancellation.get().text());
@@ -128,7 +138,12 @@ public final class MoveProgress implements Precopy.Observer {
 
     /** Returns the result of a move that has failed before its commit. A cancellation explains any failure. */
     public MoveResult rolledBack(Reason cause) {
-        return new MoveResult.RolledBack(cancellation.orElse(cause));
+        return new MoveResult.RolledBack(causeOf(cause));
+    }
+
+    /** Returns the cancellation, or else the cause of a failure. */
+    public Reason causeOf(Reason failure) {
+        return cancellation.orElse(failure);
     }
 
     /** Fails if the move is cancelled. Otherwise, it cannot be cancelled any more. */
@@ -152,6 +167,13 @@ public final class MoveProgress implements Precopy.Observer {
         threads =
                 captured.stream().mapToInt(one -> one.image().threads().size()).sum();
         processes = captured.size();
+    }
+
+    /** Notes the size of a job's memory, and how much of it travels in the pause. Its processes may share pages. */
+    public void jobMeasured(long bytes, long bytesInPause) {
+        memoryBytes = bytes;
+        pauseBytes = bytesInPause;
+        processes = Math.max(1, processes);
     }
 
     long bytesDone() {
@@ -221,6 +243,7 @@ public final class MoveProgress implements Precopy.Observer {
                 why,
                 status.round() == 0
                         ? Activity.Copy.NONE
-                        : new Activity.Copy(status.round(), remainingMillis, status.runPercent()));
+                        : new Activity.Copy(status.round(), remainingMillis, status.runPercent()),
+                job);
     }
 }

@@ -68,20 +68,47 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
     }
 
     private static Operation ofJobs(String node, JobRequest request) {
-        String job = "job " + request.job();
-        String nohup = request.nohup() ? " --nohup" : "";
-        return switch (request.kind()) {
-            case FREE -> on(Action.DRAIN, node, "free " + request.text());
-            case SLURM_LIMITS -> on(Action.NODE_REQUEST, node, "limits of " + job);
-            case LIST, IDENTIFY, OVERVIEW -> on(Action.VIEW, node, "jobs");
-            case EXPLAIN -> on(Action.EXPLAIN, node, request.pid(), job);
-            case MIGRATE -> on(Action.MIGRATE, node, request.pid(), job + " to " + request.text() + nohup);
-            case KILL -> on(Action.KILL, node, request.pid(), job + " with signal " + request.number());
-            case RESUME -> on(Action.RESOLVE, node, "resume " + job);
-            case DISCARD -> on(Action.RESOLVE, node, "discard " + job);
-            case DRAIN -> on(Action.DRAIN, node, ("--jobs" + nohup + " " + request.text()).strip());
-            case DRAIN_PLAN, DRAIN_STATE, UNMANAGED -> on(Action.DRAIN_PLAN, node, "--jobs");
+        return switch (request) {
+            case JobRequest.Free r -> on(Action.DRAIN, node, "free " + r.subject());
+            case JobRequest.SlurmLimits r -> on(Action.NODE_REQUEST, node, "limits of job " + r.job());
+            case JobRequest.ListJobs _, JobRequest.Identify _, JobRequest.Overview _, JobRequest.ListStored _ ->
+                on(Action.VIEW, node, "jobs");
+            case JobRequest.Explain(JobRequest.Move move) -> on(Action.EXPLAIN, node, move.pid(), "job " + move.job());
+            case JobRequest.Migrate r ->
+                on(
+                        Action.MIGRATE,
+                        node,
+                        r.move().pid(),
+                        "job " + r.move().job() + " to " + r.move().to()
+                                + flag(r.move().nohup(), "nohup"));
+            case JobRequest.Kill r -> on(Action.KILL, node, r.pid(), "job " + r.job() + " with signal " + r.signal());
+            case JobRequest.Resolve r ->
+                on(Action.RESOLVE, node, (r.resumes() ? "resume" : "discard") + " job " + r.job());
+            case JobRequest.Drain(JobRequest.DrainOptions options, String reason) ->
+                on(
+                        Action.DRAIN,
+                        node,
+                        ("--jobs" + flag(options.nohup(), "nohup") + flag(options.hibernates(), "hibernate") + " "
+                                        + reason)
+                                .strip());
+            case JobRequest.DrainPlan _, JobRequest.DrainState _, JobRequest.Unmanaged _ ->
+                on(Action.DRAIN_PLAN, node, "--jobs");
+            case JobRequest.Hibernate r ->
+                on(Action.HIBERNATE, node, r.pid(), "job " + r.job() + flag(r.nohup(), "nohup"));
+            case JobRequest.Resume r ->
+                on(Action.RESUME, node, "job " + r.job() + " on " + r.to() + flag(r.acceptsChangedFiles(), "force"));
+            case JobRequest.CancelResume r -> on(Action.CANCEL, node, "job " + r.job());
+            case JobRequest.KillStored r ->
+                on(Action.KILL, node, "stored job " + r.job() + " with signal " + r.signal());
+            case JobRequest.CheckStore r ->
+                r.reseals()
+                        ? on(Action.KEY, node, "seal the stored jobs again")
+                        : on(Action.VIEW, node, "checkpoint directory");
         };
+    }
+
+    private static String flag(boolean isSet, String name) {
+        return isSet ? " --" + name : "";
     }
 
     private static String describe(ProcessTerms.Change change) {

@@ -2,7 +2,7 @@ package org.fulcrum.runtime.node.archive;
 
 import java.util.List;
 import org.fulcrum.runtime.api.ClusterEvent;
-import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.job.Job;
 
 /** An event about a job of this node. The components have the meanings of those in {@link ClusterEvent}. */
 public record JobEvent(

@@ -23,8 +23,8 @@ import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.Request;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.security.Action;
 
@@ -96,7 +96,7 @@ final class OwnEvents {
                 : null;
         sink.accept(event(nowMillis, change.kind(), self, change.result(), "job " + job.label() + " " + change.detail())
                 .about(first, change.to())
-                .withWarnings(change.warnings())
+                .ofJob(job.id(), change.warnings())
                 .orderedBy(change.askedBy(), change.automatic(), change.reason()));
     }
 
@@ -126,9 +126,15 @@ final class OwnEvents {
                                 Action.of(q.order()).word() + " " + self + end)
                         .orderedBy(asker, false, q.reason()));
             case ControlMessage.JobControlQuestion q
-            when q.request().kind() == JobRequest.Kind.DRAIN ->
-                sink.accept(event(nowMillis, ClusterEvent.Kind.DRAIN, self, result, "drain " + self + " --jobs" + end)
-                        .orderedBy(asker, false, q.request().text()));
+            when q.request() instanceof JobRequest.Drain drain ->
+                sink.accept(event(
+                                nowMillis,
+                                ClusterEvent.Kind.DRAIN,
+                                self,
+                                result,
+                                "drain " + self + " --jobs" + (drain.options().hibernates() ? " --hibernate" : "")
+                                        + end)
+                        .orderedBy(asker, false, drain.reason()));
             case ControlMessage.PolicyQuestion q -> {
                 String changes =
                         q.changes().entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));

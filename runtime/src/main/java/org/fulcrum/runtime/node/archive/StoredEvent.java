@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param offsetSeconds offset from UTC on the node that recorded the event
  * @param program the program that the event is about
  * @param warnings what a job that has moved may notice; release 0.2 omits this key
+ * @param job id of the job that the event is about as a whole; release 0.2 omits this key
  */
 record StoredEvent(
         String id,
@@ -34,13 +35,15 @@ record StoredEvent(
         String reason,
         ClusterEvent.Result result,
         String detail,
-        List<String> warnings) {
+        List<String> warnings,
+        String job) {
 
     private static final int MAX_TEXT_CHARS = 400;
     private static final int MAX_WARNINGS = 16;
 
     StoredEvent {
         PackedJson.requireFields(id, kind, node, result, ZoneOffset.ofTotalSeconds(offsetSeconds));
+        job = PlainText.shortened(Objects.requireNonNullElse(job, ""), MAX_TEXT_CHARS);
         to = PlainText.shortened(to, MAX_TEXT_CHARS);
         askedBy = PlainText.shortened(askedBy, MAX_TEXT_CHARS);
         reason = PlainText.shortened(reason, MAX_TEXT_CHARS);
@@ -64,7 +67,7 @@ record StoredEvent(
                 .getOffset(Instant.ofEpochMilli(timeMillis))
                 .getTotalSeconds();
         return new StoredEvent(
-                id, false, timeMillis, offset, kind, node, "", null, "", false, "", result, detail, List.of());
+                id, false, timeMillis, offset, kind, node, "", null, "", false, "", result, detail, List.of(), "");
     }
 
     StoredEvent about(@Nullable StoredProgram other, String target) {
@@ -82,7 +85,8 @@ record StoredEvent(
                 reason,
                 result,
                 detail,
-                warnings);
+                warnings,
+                job);
     }
 
     StoredEvent orderedBy(String asker, boolean isNode, String why) {
@@ -100,10 +104,11 @@ record StoredEvent(
                 why,
                 result,
                 detail,
-                warnings);
+                warnings,
+                job);
     }
 
-    StoredEvent withWarnings(List<String> texts) {
+    StoredEvent ofJob(String jobId, List<String> texts) {
         return new StoredEvent(
                 id,
                 withdrawn,
@@ -118,7 +123,8 @@ record StoredEvent(
                 reason,
                 result,
                 detail,
-                texts);
+                texts,
+                jobId);
     }
 
     StoredEvent asWithdrawal() {
@@ -136,7 +142,8 @@ record StoredEvent(
                 reason,
                 result,
                 detail,
-                warnings);
+                warnings,
+                job);
     }
 
     /**
@@ -153,7 +160,7 @@ record StoredEvent(
         return subject.visibleTo(view)
                 .map(visible -> about(visible, to)
                         .orderedBy(seesAsker ? askedBy : "", automatic, reason)
-                        .withWarnings(seesArguments ? warnings : List.of()));
+                        .ofJob(job, seesArguments ? warnings : List.of()));
     }
 
     ClusterEvent toEvent() {
@@ -171,6 +178,7 @@ record StoredEvent(
                 reason,
                 result,
                 detail,
-                warnings);
+                warnings,
+                job);
     }
 }

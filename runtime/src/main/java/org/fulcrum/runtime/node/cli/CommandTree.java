@@ -18,9 +18,11 @@ import org.fulcrum.runtime.node.cli.cluster.SitesVerb;
 import org.fulcrum.runtime.node.cli.cluster.StatusVerb;
 import org.fulcrum.runtime.node.cli.cluster.TopVerb;
 import org.fulcrum.runtime.node.cli.cluster.UndrainVerb;
+import org.fulcrum.runtime.node.cli.job.HibernateVerb;
 import org.fulcrum.runtime.node.cli.job.JobsVerb;
 import org.fulcrum.runtime.node.cli.job.KillVerb;
 import org.fulcrum.runtime.node.cli.job.ResolveVerb;
+import org.fulcrum.runtime.node.cli.job.ResumeVerb;
 import org.fulcrum.runtime.node.cli.job.WaitVerb;
 import org.fulcrum.runtime.node.cli.program.AdoptVerb;
 import org.fulcrum.runtime.node.cli.program.CancelVerb;
@@ -105,6 +107,8 @@ public final class CommandTree {
                 () -> new CommandLine(new KillVerb())
                         .setUnmatchedOptionsArePositionalParams(true)
                         .setPosixClusteredShortOptionsAllowed(false));
+        verbs.put("hibernate", () -> new HibernateVerb(ownsProcess));
+        verbs.put("resume", () -> new ResumeVerb(ownsProcess));
         verbs.put("resolve", ResolveVerb::new);
         verbs.put("nodes", NodesVerb::new);
         verbs.put("sites", SitesVerb::new);

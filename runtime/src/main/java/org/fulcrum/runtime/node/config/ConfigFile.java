@@ -30,10 +30,10 @@ import org.fulcrum.runtime.input.InvalidLineException;
 import org.fulcrum.runtime.input.file.ConfigKeys;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.input.file.PropertyLines;
-import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OutageTimeouts;
+import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
@@ -118,7 +118,17 @@ public final class ConfigFile {
                         seconds("timeout.peer", OutageTimeouts.DEFAULT.peer()),
                         seconds("timeout.reconnect", OutageTimeouts.DEFAULT.reconnect())),
                 word("slurm.moves", "allocation", "allocation|site", "allocation or site")
-                        .equals("site"));
+                        .equals("site"),
+                checkpointDirectory(),
+                entries.path("checkpoint.key"));
+    }
+
+    private Optional<Path> checkpointDirectory() throws InvalidFileException {
+        String text = matching(
+                "checkpoint.directory", "", "|/[!-~]*", "an absolute path of ASCII characters, without spaces");
+        return Optional.of(text)
+                .filter(path -> !path.isEmpty())
+                .map(path -> Path.of(path).normalize());
     }
 
     private Duration seconds(String key, Duration defaultValue) throws InvalidFileException {

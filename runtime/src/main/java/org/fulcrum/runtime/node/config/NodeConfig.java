@@ -13,12 +13,15 @@ import org.fulcrum.runtime.cluster.group.GroupSettings;
 import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
-import org.fulcrum.runtime.job.JobRules;
+import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OutageTimeouts;
+import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.security.KeySource;
+import org.fulcrum.runtime.security.SealKeys;
 import org.fulcrum.runtime.security.SecuritySettings;
 
 /**
@@ -59,6 +62,8 @@ import org.fulcrum.runtime.security.SecuritySettings;
  * @param timeouts {@code timeout.peer} and {@code timeout.reconnect}: when an outage ends programs
  * @param slurmJobsMaySpread {@code slurm.moves}: whether processes of Slurm jobs may leave their allocation
  *     automatically; default: no
+ * @param checkpointDirectory {@code checkpoint.directory}: directory on shared storage for stored jobs; default: none
+ * @param checkpointKey {@code checkpoint.key}: the key that seals stored jobs; default: the cluster key
  */
 public record NodeConfig(
         String name,
@@ -84,7 +89,9 @@ public record NodeConfig(
         SecuritySettings security,
         Optional<InetSocketAddress> metrics,
         OutageTimeouts timeouts,
-        boolean slurmJobsMaySpread) {
+        boolean slurmJobsMaySpread,
+        Optional<Path> checkpointDirectory,
+        Optional<Path> checkpointKey) {
     /**
      * Decides where processes continue when the node stops normally.
      *
@@ -119,6 +126,20 @@ public record NodeConfig(
     /** Loads the certificate of this node and the CAs that it trusts. */
     public Credentials credentials() throws IOException {
         return security.credentials(Identity.node(cluster, name), bindAddress);
+    }
+
+    /** Returns the checkpoint directory, if there is one. Accesses no file but the key. */
+    public Optional<JobStore> jobStore() {
+        SealKeys.Source keys = checkpointKey
+                .or(() -> security.availableKeys()
+                        .flatMap(source ->
+                                source instanceof KeySource.KeyFile(Path file) ? Optional.of(file) : Optional.empty()))
+                .map(SealKeys::in)
+                .orElse(() -> {
+                    throw new IOException(
+                            "without a cluster key, stored jobs need checkpoint.key: a file of `fulcrum key new --key FILE`, the same on all nodes");
+                });
+        return checkpointDirectory.map(directory -> new JobStore(directory, keys));
     }
 
     /** Returns the settings that the control plane needs. */

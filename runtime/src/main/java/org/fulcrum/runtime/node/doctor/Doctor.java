@@ -104,6 +104,7 @@ public final class Doctor {
                         ? Diagnosis.ok("node", config.name() + " is running")
                         : Level.ERROR.of("node", "no node answers at " + config.socketPath(), startAdvice()));
         status.map(ReleaseCheck::run).ifPresent(results);
+        status.ifPresent(_ -> StoreCheck.run(config.socketPath()).forEach(results));
         status.flatMap(running -> config.metrics()).map(Doctor::checkMetrics).ifPresent(results);
         Credentials credentials;
         try {

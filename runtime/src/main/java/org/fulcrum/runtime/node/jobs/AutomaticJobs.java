@@ -12,8 +12,8 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.balance.JobAutomation;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.scheduling.JobSteering;
 
 /** The jobs of this node, as its balance sees them. */
@@ -41,7 +41,8 @@ record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelea
     @Override
     public Optional<String> warning(String id, String node) {
         return running(id).stream()
-                .flatMap(job -> mover.transport().explain(job, Optional.of(node), OPTIONS).reasons().stream())
+                .flatMap(job ->
+                        mover.transports().apply(job).explain(job, Optional.of(node), OPTIONS).reasons().stream())
                 .filter(Jobs::warnsOfDifference)
                 .map(Reason::text)
                 .findFirst();

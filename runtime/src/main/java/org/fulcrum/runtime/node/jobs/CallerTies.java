@@ -6,12 +6,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.job.NodeNeed;
-import org.fulcrum.runtime.job.JobConnections;
-import org.fulcrum.runtime.move.job.JobMoves;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.remotestart.JobConnections;
 
 /** The jobs on other nodes that need this node for their callers or their streams. Thread-safe. */
 record CallerTies(JobMoves moves, JobConnections connections) {
-    static final String REMEDY = "; --nohup frees it, if its input is read and it can write to its working directory";
+    private static final String REMEDY =
+            "; it can be freed (--nohup) if its input is read and it can write to its working directory";
 
     /** Begins to end the ties. A tie with a relayed stream stays, unless {@code isFreed} accepts its subject. */
     void release(Predicate<String> isFreed) {

@@ -19,11 +19,11 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobMoves;
-import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,13 +102,15 @@ final class JobDrain {
             // Each job gets the part of the remaining time that it has of the remaining memory.
             double part = (bytes + 1.0)
                     / (sizes.values().stream().mapToLong(JobSize::bytes).sum() + 1.0);
-            threads.execute(() -> move(new JobMover.Order(
-                    job,
-                    JobMover.BEST,
-                    options(order, job, part),
-                    askedBy,
-                    JobMover.Origin.DRAIN,
-                    "its node is drained")));
+            threads.execute(() -> move(
+                    order.hibernates(),
+                    new JobMover.Order(
+                            job,
+                            JobMover.BEST,
+                            options(order, job, part),
+                            askedBy,
+                            JobMover.Origin.DRAIN,
+                            "its node is drained")));
         }
     }
 
@@ -143,10 +145,21 @@ final class JobDrain {
                 isFreed(order, job.id()), false, MoveTiming.before(order.deadline(), partOfTime), MoveCause.DRAIN);
     }
 
-    private void move(JobMover.Order order) {
+    private void move(boolean hibernates, JobMover.Order order) {
         String id = order.job().id();
         try {
             MoveResult result = mover.move(order);
+            if (hibernates
+                    && result instanceof MoveResult.Refused(List<Reason> reasons)
+                    && JobMover.lacksRoom(reasons)) {
+                result = mover.move(new JobMover.Order(
+                        order.job(),
+                        Job.STORAGE,
+                        order.options(),
+                        order.askedBy(),
+                        order.origin(),
+                        "its node is drained, and no other node has room"));
+            }
             result.warnings().forEach(warning -> storeWarning(id, warning));
             if (!result.succeeded()) {
                 storeFailure(id, result.describe(), JobMover.isTemporary(result));
@@ -225,6 +238,13 @@ final class JobDrain {
         List<JobDrainPlan.Step> steps = new ArrayList<>();
         for (Job job : sorted(registry.running(), order, new HashMap<>())) {
             JobMover.Preview preview = mover.explainBest(job, options(order, job, 1), choice);
+            if (order.hibernates()
+                    && !preview.verdict().possible()
+                    && JobMover.lacksRoom(preview.verdict().reasons())) {
+                preview = new JobMover.Preview(
+                        Job.STORAGE,
+                        mover.transports().apply(job).explain(job, Optional.of(Job.STORAGE), options(order, job, 1)));
+            }
             Verdict verdict = preview.verdict();
             steps.add(new JobDrainPlan.Step(
                     job.id(),

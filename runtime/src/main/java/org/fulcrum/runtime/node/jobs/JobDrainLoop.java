@@ -107,8 +107,7 @@ final class JobDrainLoop implements AutoCloseable {
         List<NodeNeed> latest = needs;
         boolean isOrdered = nodeDrain.jobOrder().isPresent();
         long moveMillis = drain.longestMoveMillis();
-        List<NodeNeed> all =
-                new ArrayList<>(check.guests(nodeDrain.availability().stuck()));
+        List<NodeNeed> all = new ArrayList<>(check.guests(nodeDrain.availability()));
         all.addAll(moveMillis > 0 && !latest.isEmpty() && !latest.equals(UNCHECKED) ? latest : check.needs(isOrdered));
         return new JobDrainState(self, isOrdered, moveMillis, lines(all), shortened(drain.warnings()), all);
     }

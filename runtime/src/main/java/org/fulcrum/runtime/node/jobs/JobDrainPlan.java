@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param needDetails the same in parts
  */
 public record JobDrainPlan(String node, List<Step> jobs, List<String> needs, List<NodeNeed> needDetails) {
-    /** One job. {@code to} is null if the job would stay. */
+    /** One job. {@code to} is null if the job would stay, and {@code (storage)} if it would hibernate. */
     public record Step(
             String id,
             String command,

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.job.Job;
 import org.jspecify.annotations.Nullable;
 
 /**

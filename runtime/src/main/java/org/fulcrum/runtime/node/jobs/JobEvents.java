@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.node.archive.JobEvent;
 import org.fulcrum.runtime.security.Caller;
 import org.slf4j.Logger;
@@ -30,6 +30,8 @@ public final class JobEvents {
     private final Consumer<JobEvent> archive;
     private final Map<String, Long> movesByOutcome = new HashMap<>();
     private final Map<String, Long> failedAtNanos = new HashMap<>();
+    private final Map<String, Long> hibernationsByOutcome = new HashMap<>();
+    private final Map<String, Long> resumesByOutcome = new HashMap<>();
     private long losses;
 
     JobEvents(Consumer<JobEvent> archive) {
@@ -47,8 +49,9 @@ public final class JobEvents {
     }
 
     synchronized void moveEnded(JobMover.EndedOrder end) {
-        movesByOutcome.merge(end.outcome(), 1L, Long::sum);
         JobMover.Order order = end.order();
+        boolean isHibernation = order.to().equals(Job.STORAGE);
+        (isHibernation ? hibernationsByOutcome : movesByOutcome).merge(end.outcome(), 1L, Long::sum);
         ClusterEvent.Result result = switch (end.outcome()) {
             case "moved" -> ClusterEvent.Result.DONE;
             case "refused" -> ClusterEvent.Result.REFUSED;
@@ -60,7 +63,7 @@ public final class JobEvents {
         failedAtNanos.values().removeIf(at -> now - at > REPEAT_NANOS);
         if (result == ClusterEvent.Result.DONE) {
             LOG.info(
-                    LogEvent.JOB_MOVED,
+                    isHibernation ? LogEvent.JOB_STORED : LogEvent.JOB_MOVED,
                     "job {} {}",
                     order.job().label(),
                     end.text()
@@ -88,6 +91,49 @@ public final class JobEvents {
                 order.reason(),
                 end.text(),
                 warnings));
+    }
+
+    /** Records the end of a resume on this node. {@code askedBy} is empty if the job has waited for room. */
+    synchronized void resumeEnded(Job job, String node, MoveResult result, String askedBy) {
+        resumesByOutcome.merge(outcome(result), 1L, Long::sum);
+        List<String> warnings = result.warnings().stream().map(Reason::text).toList();
+        String text = result.succeeded() ? result.describe() : "stays stored; " + result.describe();
+        long now = System.nanoTime();
+        failedAtNanos.values().removeIf(at -> now - at > REPEAT_NANOS);
+        if (result.succeeded()) {
+            LOG.info(
+                    LogEvent.JOB_RESUMED,
+                    "job {} {}",
+                    job.label(),
+                    text + warnings.stream().map(line -> "; warning: " + line).collect(Collectors.joining()));
+        } else if (askedBy.isEmpty() && failedAtNanos.putIfAbsent(job.id() + " resume", now) != null) {
+            return;
+        } else {
+            LOG.warn(LogEvent.JOB_MOVE_FAILED, "job {} {}", job.label(), text);
+        }
+        archive.accept(new JobEvent(
+                job,
+                ClusterEvent.Kind.MOVE,
+                result.succeeded() ? ClusterEvent.Result.DONE : ClusterEvent.Result.REFUSED,
+                node,
+                askedBy.isEmpty() ? node : askedBy,
+                askedBy.isEmpty(),
+                askedBy.isEmpty() ? "has waited for room" : "",
+                text,
+                warnings));
+    }
+
+    void killedInStorage(Job job, int signal, Caller caller) {
+        archive.accept(new JobEvent(
+                job,
+                ClusterEvent.Kind.MOVE,
+                ClusterEvent.Result.DONE,
+                "",
+                caller.toString(),
+                false,
+                "",
+                "was stored, and has ended by signal " + signal,
+                List.of()));
     }
 
     synchronized void lost(Job job) {
@@ -123,6 +169,16 @@ public final class JobEvents {
     /** Returns the number of orders with this outcome since the start of the runtime. */
     public synchronized long moves(String outcome) {
         return movesByOutcome.getOrDefault(outcome, 0L);
+    }
+
+    /** Like {@link #moves}, for the orders to store a job. */
+    public synchronized long hibernations(String outcome) {
+        return hibernationsByOutcome.getOrDefault(outcome, 0L);
+    }
+
+    /** Like {@link #moves}, for the orders to resume a stored job on this node. */
+    public synchronized long resumes(String outcome) {
+        return resumesByOutcome.getOrDefault(outcome, 0L);
     }
 
     /** Returns the number of jobs that this runtime has found lost. */

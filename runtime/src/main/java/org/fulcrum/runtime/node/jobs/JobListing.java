@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.scratch.ReturnState;
 import org.fulcrum.runtime.linux.proc.CommandLine;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.WaitStatus;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.slurm.AwayUsage;
-import org.fulcrum.runtime.platform.job.ReturnState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +96,8 @@ record JobListing(
                 doubt.orElse(""),
                 scratch(job),
                 slurm(job),
-                scratchReturn(job, view));
+                scratchReturn(job, view),
+                null);
     }
 
     private JobRow closed(JobEntry entry, Visibility view) {
@@ -117,10 +118,13 @@ record JobListing(
                     time(job.startedMillis()),
                     null,
                     null,
-                    "its home " + entry.successor() + " does not answer",
+                    entry.successor().equals(Job.STORAGE)
+                            ? "it was stored, but neither the checkpoint directory nor a node that answers has it now"
+                            : "its home " + entry.successor() + " does not answer",
                     List.of(),
                     slurm(job),
-                    scratchReturn(job, view));
+                    scratchReturn(job, view),
+                    null);
         }
         Integer raw = entry.waitStatus();
         String detail = switch (entry.stage()) {
@@ -145,11 +149,12 @@ record JobListing(
                 detail,
                 scratch(job),
                 slurm(job),
-                scratchReturn(job, view));
+                scratchReturn(job, view),
+                null);
     }
 
     /** A name can reveal as much as an argument. */
-    private static String name(Job job, Visibility view) {
+    static String name(Job job, Visibility view) {
         return view.reader().seesArgumentsOf(job.uid()) ? job.name() : "";
     }
 
@@ -175,7 +180,7 @@ record JobListing(
         return status.exited() ? (raw >> 8) & 0xff : 128 + status.killedBy();
     }
 
-    private static String time(long millis) {
+    static String time(long millis) {
         return Instant.ofEpochMilli(millis).toString();
     }
 }

@@ -15,9 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.move.job.Job;
 
 /**
  * Finds the processes of jobs in /proc. Thread-safe.

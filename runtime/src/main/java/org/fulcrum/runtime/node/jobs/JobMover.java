@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Jobs;
@@ -15,28 +16,28 @@ import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.log.Failures;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobMoves;
-import org.fulcrum.runtime.move.job.JobTransport;
 import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Reservation;
 
 /**
  * Moves jobs of this node to a named node or to the best node. Thread-safe.
  *
- * @param transport examines and moves the jobs, also those of Slurm
+ * @param transports returns what examines and moves a job
  * @param listener receives the end of each order
  */
 record JobMover(
         JobRegistry registry,
         JobMoves moves,
-        JobTransport transport,
+        Function<Job, JobTransport> transports,
         JobTargets targets,
         Consumer<EndedOrder> listener) {
     static final String BEST = "best";
 
-    private static final int MAX_TARGETS = 8;
+    static final int MAX_TARGETS = 8;
     private static final Reason NO_NODE = Reason.blocker(
             "no-node",
             "no other node of this site accepts jobs of release " + NodeRelease.CURRENT.number()
@@ -44,7 +45,7 @@ record JobMover(
     private static final Set<String> TARGET_CODES =
             Set.of("job-refused", "job-target", "job-local-file", "unreachable");
 
-    /** An order to move a job. {@code to} is a node or {@link #BEST}. */
+    /** An order to move a job. {@code to} is a node, {@link #BEST} or {@link Job#STORAGE}. */
     record Order(Job job, String to, JobMoves.Options options, String askedBy, Origin origin, String reason) {}
 
     /** The sources of orders. A drain and the balance repeat an order that has failed. */
@@ -66,7 +67,7 @@ record JobMover(
         Preview preview = new Preview("", Verdict.of(List.of(NO_NODE), size.bytes(), 0));
         Predicate<String> possible;
         try {
-            possible = transport.possibleHomes(job);
+            possible = transports.apply(job).possibleHomes(job);
         } catch (OperatorException none) {
             return new Preview("", Verdict.of(List.of(blocker(none)), size.bytes(), 0));
         }
@@ -77,7 +78,7 @@ record JobMover(
                 break;
             }
             tried.add(target.get());
-            preview = new Preview(target.get(), transport.explain(job, target, options));
+            preview = new Preview(target.get(), transports.apply(job).explain(job, target, options));
             if (preview.verdict.possible()) {
                 break;
             }
@@ -121,14 +122,17 @@ record JobMover(
 
     private MoveResult moveTo(String node, Order order) throws OperatorException {
         Set<Reason> warnings = new CopyOnWriteArraySet<>();
-        return transport.move(order.job, node, order.options, warnings::add).withWarnings(List.copyOf(warnings));
+        return transports
+                .apply(order.job)
+                .move(order.job, node, order.options, warnings::add)
+                .withWarnings(List.copyOf(warnings));
     }
 
     private MoveResult moveToBest(Order order, List<String> tried) throws OperatorException {
         JobSize size = JobSize.of(order.job, registry.members(order.job));
         Predicate<String> possible;
         try {
-            possible = transport.possibleHomes(order.job);
+            possible = transports.apply(order.job).possibleHomes(order.job);
         } catch (OperatorException none) {
             return new MoveResult.Refused(List.of(blocker(none)));
         }
@@ -151,16 +155,23 @@ record JobMover(
      * A rollback for an unknown cause gets only one more target, because each attempt freezes the job. The same holds
      * for each rollback of a job of Slurm, which costs two requeues.
      */
-    private static boolean deservesNextTarget(Job job, MoveResult result, int attempts) {
+    private boolean deservesNextTarget(Job job, MoveResult result, int attempts) {
         return switch (result) {
             case MoveResult.Refused refused -> dependOnTarget(refused.reasons());
             case MoveResult.RolledBack back ->
-                attempts == 1 && !back.isCancelled() || !job.isOfSlurm() && dependOnTarget(List.of(back.reason()));
+                attempts == 1 && !back.isCancelled()
+                        || transports.apply(job).rollsBackCheaply() && dependOnTarget(List.of(back.reason()));
             default -> false;
         };
     }
 
-    private static boolean dependOnTarget(List<Reason> reasons) {
+    /** Returns whether a job could move if only some node had room for it. */
+    static boolean lacksRoom(List<Reason> reasons) {
+        return dependOnTarget(
+                reasons.stream().filter(reason -> !reason.equals(NO_NODE)).toList());
+    }
+
+    static boolean dependOnTarget(List<Reason> reasons) {
         return reasons.stream()
                 .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
                 .allMatch(reason -> TARGET_CODES.contains(reason.code())
@@ -178,7 +189,11 @@ record JobMover(
         };
         return reasons.stream()
                 .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
-                .allMatch(reason ->
-                        Set.of(Jobs.BUSY_CODE, "not-now", NO_NODE.code()).contains(reason.code()));
+                .allMatch(reason -> isPassing(reason) || reason.equals(NO_NODE));
+    }
+
+    /** Returns whether a finding only says that the job is moving, or is in a short-lived state. */
+    static boolean isPassing(Reason reason) {
+        return reason.code().equals(Jobs.BUSY_CODE) || reason.code().equals("not-now");
     }
 }

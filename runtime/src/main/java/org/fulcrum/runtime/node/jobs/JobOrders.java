@@ -10,11 +10,11 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.linux.proc.Privileges;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 
@@ -22,36 +22,41 @@ import org.fulcrum.runtime.security.Role;
 record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mover, JobEvents events, SiteJobs site) {
     private static final int MAX_SIGNAL = 64;
 
-    Verdict explain(JobRequest request, Caller caller) throws OperatorException {
-        Job job = controlledJob(request, caller);
-        if (request.text().isEmpty()) {
-            return mover.transport().explain(job, Optional.empty(), options(request));
+    Verdict explain(JobRequest.Move move, Caller caller) throws OperatorException {
+        Job job = movableJob(move.job(), move.pid(), caller);
+        JobMoves.Options options = options(move, 0);
+        if (move.to().isEmpty() || !target(move).equals(JobMover.BEST)) {
+            return mover.transports()
+                    .apply(job)
+                    .explain(job, Optional.of(move.to()).filter(to -> !to.isEmpty()), options);
         }
-        if (!target(request).equals(JobMover.BEST)) {
-            return mover.transport().explain(job, Optional.of(request.text()), options(request));
-        }
-        JobMover.Preview best =
-                mover.explainBest(job, options(request), mover.targets().preview());
+        JobMover.Preview best = mover.explainBest(job, options, mover.targets().preview());
         return best.verdict().possible()
                 ? best.verdict().withNote("best", best.target() + " is the best other node")
                 : best.verdict();
     }
 
-    MoveResult migrate(JobRequest request, Caller caller) throws OperatorException {
-        Job job = controlledJob(request, caller);
+    MoveResult migrate(JobRequest.Move move, int pauseMillis, Caller caller) throws OperatorException {
+        Job job = movableJob(move.job(), move.pid(), caller);
         return mover.move(new JobMover.Order(
-                job, target(request), options(request), caller.toString(), JobMover.Origin.PERSON, ""));
+                job, target(move), options(move, pauseMillis), caller.toString(), JobMover.Origin.PERSON, ""));
+    }
+
+    MoveResult hibernate(JobRequest.Hibernate request, Caller caller) throws OperatorException {
+        Job job = movableJob(request.job(), request.pid(), caller);
+        JobMoves.Options options = new JobMoves.Options(request.nohup(), false, MoveTiming.DEFAULT, MoveCause.ORDER);
+        return mover.move(new JobMover.Order(job, Job.STORAGE, options, caller.toString(), JobMover.Origin.PERSON, ""));
     }
 
     /**
      * Signals each member that the job's user could signal; for an administrator, all members. Returns their number.
      */
-    int kill(JobRequest request, Caller caller) throws OperatorException {
-        Job job = controlledJob(request, caller);
-        if (request.number() < 0 || request.number() > MAX_SIGNAL) {
-            throw new OperatorException("bad-request", "there is no signal " + request.number());
+    int kill(JobRequest.Kill request, Caller caller) throws OperatorException {
+        Job job = controlledJob(request.job(), request.pid(), caller);
+        if (request.signal() < 0 || request.signal() > MAX_SIGNAL) {
+            throw new OperatorException("bad-request", "there is no signal " + request.signal());
         }
-        Optional<Integer> duringCopy = moves.beforeFreeze(job, () -> signal(job, request.number(), caller));
+        Optional<Integer> duringCopy = moves.beforeFreeze(job, () -> signal(job, request.signal(), caller));
         if (duringCopy.isPresent()) {
             return duringCopy.get();
         }
@@ -60,7 +65,7 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
             throw new OperatorException(Jobs.BUSY_CODE, "job " + job.id() + " is moving; try again later");
         }
         try {
-            return signal(job, request.number(), caller);
+            return signal(job, request.signal(), caller);
         } finally {
             registry.release(job);
         }
@@ -87,22 +92,26 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         return self;
     }
 
-    private Optional<JobMoves.OpenMove> openMove(String id) {
+    Optional<JobMoves.OpenMove> openMove(String id) {
         return moves.openMoves().stream()
                 .filter(move -> move.job().id().equals(id))
                 .findFirst();
     }
 
-    private Job controlledJob(JobRequest request, Caller caller) throws OperatorException {
-        Job job = registry.entry(request.job())
+    private Job controlledJob(String id, int firstPid, Caller caller) throws OperatorException {
+        Job job = registry.entry(id)
                 .filter(JobEntry::isRunning)
                 .map(JobEntry::job)
-                .filter(found -> found.firstPid() == request.pid())
-                .orElseThrow(() -> new OperatorException(
-                        Jobs.BUSY_CODE, "job " + request.job() + " has just moved or ended; try again"));
+                .filter(found -> found.firstPid() == firstPid)
+                .orElseThrow(() ->
+                        new OperatorException(Jobs.BUSY_CODE, "job " + id + " has just moved or ended; try again"));
         caller.requireControlOf(new ProcessKey(self, job.firstPid()), job.uid());
-        if (request.kind() != JobRequest.Kind.KILL
-                && caller.role() != Role.ADMIN
+        return job;
+    }
+
+    private Job movableJob(String id, int firstPid, Caller caller) throws OperatorException {
+        Job job = controlledJob(id, firstPid, caller);
+        if (caller.role() != Role.ADMIN
                 && registry.members(job).stream().anyMatch(pid -> Privileges.exceedOwner(pid, job.uid()))) {
             throw new OperatorException(
                     "privileged",
@@ -111,8 +120,8 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         return job;
     }
 
-    private String target(JobRequest request) throws OperatorException {
-        String to = request.text();
+    private String target(JobRequest.Move request) throws OperatorException {
+        String to = request.to();
         if (to.equals(self) || to.equals("home")) {
             throw new OperatorException("there-already", self + " is already the home of job " + request.job());
         }
@@ -124,8 +133,8 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         return to;
     }
 
-    private static JobMoves.Options options(JobRequest request) {
+    private static JobMoves.Options options(JobRequest.Move request, int pauseMillis) {
         return new JobMoves.Options(
-                request.nohup(), request.allowsCpuMismatch(), MoveTiming.ofPause(request.number()), MoveCause.ORDER);
+                request.nohup(), request.allowsCpuMismatch(), MoveTiming.ofPause(pauseMillis), MoveCause.ORDER);
     }
 }

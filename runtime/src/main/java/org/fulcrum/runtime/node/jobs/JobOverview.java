@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveCause;
@@ -16,8 +17,9 @@ import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
-import org.fulcrum.runtime.move.job.JobMoves;
-import org.fulcrum.runtime.move.job.JobTransport;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.node.membership.Visibility;
@@ -32,12 +34,12 @@ final class JobOverview {
             new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.LOAD);
 
     private final JobListing listing;
-    private final JobTransport transport;
+    private final Function<Job, JobTransport> transports;
     private final Ranks ranks = new Ranks();
     private final KnownObstacles obstacles = new KnownObstacles();
 
-    JobOverview(JobListing listing, JobTransport transport) {
-        this.transport = transport;
+    JobOverview(JobListing listing, Function<Job, JobTransport> transports) {
+        this.transports = transports;
         this.listing = listing;
     }
 
@@ -46,7 +48,7 @@ final class JobOverview {
     }
 
     /** Asks {@code switchOff} last, so that its answer is as new as possible. */
-    HomeJobs of(Visibility view, Supplier<SwitchOffAnswer> switchOff) {
+    HomeJobs of(Visibility view, List<JobRow> stored, Supplier<SwitchOffAnswer> switchOff) {
         List<ProcessStatus> atHome = listing.managed().get().stream()
                 .filter(process -> process.residency() == Residency.AT_HOME)
                 .toList();
@@ -57,7 +59,7 @@ final class JobOverview {
                                 && row.processes().isEmpty()))
                 .toList();
         List<JobSnapshot> jobs = Stream.concat(
-                        rows.stream().filter(row -> row.ended() == null),
+                        Stream.concat(rows.stream().filter(row -> row.ended() == null), stored.stream()),
                         rows.reversed().stream()
                                 .filter(row -> row.ended() != null)
                                 .limit(MAX_ENDED))
@@ -79,7 +81,10 @@ final class JobOverview {
                 .running()
                 .forEach(job -> all.put(
                         job.id(),
-                        () -> transport.explain(job, Optional.empty(), QUICK).reasons()));
+                        () -> transports
+                                .apply(job)
+                                .explain(job, Optional.empty(), QUICK)
+                                .reasons()));
         atHome.forEach(process -> all.put(
                 process.key().toString(),
                 () -> Preflight.examine(process.key().pid())
@@ -96,7 +101,7 @@ final class JobOverview {
 
     private JobSnapshot snapshot(JobRow row, Visibility view) {
         return new JobSnapshot(
-                new JobKey(row.id(), row.home(), row.pid()),
+                new JobKey(row.id(), listing.self(), row.pid()),
                 row.title(),
                 row.state(),
                 row.user(),
@@ -111,7 +116,10 @@ final class JobOverview {
                                 Instant.parse(time), row.status() == null ? row.detail() : "status " + row.status())),
                 row.state().equals(JobRow.IN_DOUBT)
                         ? "its move is in doubt: " + row.detail()
-                        : obstacle(row.id(), row.uid(), view),
-                view.reader().seesArgumentsOf(row.uid()) ? obstacles.warningsOf(row.id()) : List.of());
+                        : row.stored() != null ? row.detail() : obstacle(row.id(), row.uid(), view),
+                view.reader().seesArgumentsOf(row.uid()) ? obstacles.warningsOf(row.id()) : List.of(),
+                Optional.ofNullable(row.stored())
+                        .map(image ->
+                                new JobSnapshot.Image(Instant.parse(image.since()), image.bytes(), image.automatic())));
     }
 }

@@ -2,21 +2,22 @@ package org.fulcrum.runtime.node.jobs;
 
 import java.util.List;
 import java.util.Objects;
-import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.scratch.ReturnState;
 import org.fulcrum.runtime.node.slurm.AwayUsage;
-import org.fulcrum.runtime.platform.job.ReturnState;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A job as one node reports it. The names of the components are the keys of {@code fulcrum jobs --json}, which
  * docs/reference/jobs.md explains.
  *
- * @param home the home node; for a job in doubt, the node with the frozen copy
+ * @param home the home node; for a job in doubt, the node with the frozen copy; empty for a stored job
  * @param pid the first process on the home node, or 0
  * @param status exit status as a shell reports it, if the job has ended and its status is known
  * @param detail explains the state; may be empty
  * @param slurm null if the job has not started in a job of Slurm
  * @param scratchReturn the report of the first home; null if the job has no stub, or its files have returned
+ * @param stored null unless the job is in the checkpoint directory
  */
 public record JobRow(
         String id,
@@ -35,10 +36,12 @@ public record JobRow(
         String detail,
         List<String> scratchDirectories,
         @Nullable Slurm slurm,
-        @Nullable ReturnState scratchReturn) {
+        @Nullable ReturnState scratchReturn,
+        @Nullable Stored stored) {
     public static final String RUNNING = "running";
     public static final String MOVING = "moving";
     public static final String IN_DOUBT = "in-doubt";
+    public static final String STORED = "stored";
     public static final String ENDED = "ended";
 
     /** Only a former home has answered. */
@@ -53,6 +56,15 @@ public record JobRow(
 
     /** The Slurm job of a job, and what its processes have used on hosts. */
     public record Slurm(String id, AwayUsage away) {}
+
+    /**
+     * The image of a stored job.
+     *
+     * @param node the last home; empty if the label cannot be read
+     * @param automatic whether the job resumes as soon as a node has room
+     * @param resumingOn the node that is resuming the job, or empty
+     */
+    public record Stored(String since, String node, long bytes, boolean automatic, String resumingOn) {}
 
     /** Returns the name for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */
     public String title() {
@@ -86,6 +98,7 @@ public record JobRow(
                 isPending ? "its output and its scratch files return to " + report.node() : finalDetail,
                 scratchDirectories,
                 slurm,
-                report);
+                report,
+                stored);
     }
 }

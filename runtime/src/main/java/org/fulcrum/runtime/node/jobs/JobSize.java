@@ -2,9 +2,9 @@ package org.fulcrum.runtime.node.jobs;
 
 import java.util.List;
 import java.util.Set;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.ProcStat;
-import org.fulcrum.runtime.move.job.Job;
 
 /**
  * The load of a job, and the work that its loss would waste.

@@ -6,7 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.fulcrum.runtime.platform.job.ReturnState;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.scratch.ReturnState;
 
 /**
  * The answers of the nodes of a site about jobs.
@@ -21,12 +22,20 @@ public record JobSurvey(List<JobRow> rows, Set<String> answered, List<String> si
                     !row.state().equals(JobRow.MOVING) || !row.processes().isEmpty())
             .thenComparingLong(JobRow::epoch)
             .thenComparing(row -> !row.state().equals(JobRow.UNREACHABLE))
+            .thenComparing(row -> row.stored() == null)
             .thenComparing(row -> row.state().equals(JobRow.IN_DOUBT));
 
     /** Returns the latest report of each job, the oldest job first. */
     List<JobRow> latest() {
         Map<String, JobRow> byId = new HashMap<>();
         rows.forEach(row -> byId.merge(row.id(), row, (a, b) -> PRECEDENCE.compare(a, b) >= 0 ? a : b));
+        // Any user can make a directory with the id of a job. Without a label, it counts only for that user's own job.
+        rows.stream()
+                .filter(row -> row.stored() != null && row.epoch() == 0)
+                .forEach(row -> byId.merge(
+                        row.id(),
+                        row,
+                        (latest, _) -> latest.home().equals(Job.STORAGE) && latest.uid() == row.uid() ? row : latest));
         for (JobRow row : rows) {
             ReturnState report = row.scratchReturn();
             if (report != null) {

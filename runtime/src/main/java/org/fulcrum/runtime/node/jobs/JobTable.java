@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.input.file.TextFile;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.sys.DurableFiles;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.move.job.Job;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

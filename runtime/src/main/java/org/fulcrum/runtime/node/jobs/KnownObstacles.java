@@ -22,8 +22,8 @@ final class KnownObstacles {
     private static final long MAX_AGE_NANOS = 20_000_000_000L;
     private static final int MAX_CHARS = 300;
 
-    /** Codes of blockers that end within moments. */
-    private static final Set<String> PASSING = Set.of(Jobs.BUSY_CODE, "not-now", "ended", Finding.TRACED.code());
+    /** An examination in the background also meets these states of a process. */
+    private static final Set<String> PASSING = Set.of(Finding.ENDED.code(), Finding.TRACED.code());
 
     private record Result(String text, List<String> warnings, long atNanos) {}
 
@@ -70,7 +70,9 @@ final class KnownObstacles {
 
     private static String text(List<Reason> reasons) {
         return reasons.stream()
-                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER && !PASSING.contains(reason.code()))
+                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER
+                        && !JobMover.isPassing(reason)
+                        && !PASSING.contains(reason.code()))
                 .map(reason -> PlainText.shortened(reason.text(), MAX_CHARS))
                 .findFirst()
                 .orElse("");

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.jobs;
 
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -10,19 +9,18 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.job.JobConnections;
-import org.fulcrum.runtime.job.JobRules;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.JobHome;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobHome;
-import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
@@ -30,13 +28,14 @@ import org.fulcrum.runtime.node.slurm.LocalJobs;
 import org.fulcrum.runtime.node.slurm.NodeSlurm;
 import org.fulcrum.runtime.node.slurm.Requeues;
 import org.fulcrum.runtime.node.socket.ApiJson;
+import org.fulcrum.runtime.remotestart.JobConnections;
+import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.scheduling.JobSteering;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.RoleResolver;
-import org.fulcrum.runtime.slurm.BatchProxy;
 
 /** Connects the parts that handle the jobs of a node, and answers requests about these jobs. Thread-safe. */
 public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, AutoCloseable {
@@ -55,7 +54,8 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
             JobConnections connections,
             NodeArchive archive,
             NodeSlurm slurm,
-            InetSocketAddress streamPort) {}
+            InetSocketAddress streamPort,
+            Optional<JobStore> store) {}
 
     private final String self;
     private final Parts parts;
@@ -67,6 +67,8 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     private final JobOverview overview;
     private final JobDrainLoop drain;
     private final Requeues requeues;
+    private final StoredJobs stored;
+    private final StoreWatch storeWatch;
 
     /** Reads the stored jobs. */
     public NodeJobs(Parts parts, Path stateDirectory) {
@@ -77,10 +79,13 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
         registry = new JobRegistry(stateDirectory, parts.moves, JobRegistry.currentBoot(), events::lost);
         listing = new JobListing(self, registry, parts.moves, parts.engine::homeProcesses, parts.slurm::usageAway);
         requeues = parts.slurm.requeues(parts.moves, this);
-        overview = new JobOverview(listing, requeues);
-        JobMover mover =
-                new JobMover(registry, parts.moves, requeues, new JobTargets(this::candidates), events::moveEnded);
+        overview = new JobOverview(listing, requeues::transportOf);
+        JobMover mover = new JobMover(
+                registry, parts.moves, requeues::transportOf, new JobTargets(this::candidates), events::moveEnded);
         orders = new JobOrders(self, registry, parts.moves, mover, events, site);
+        stored = new StoredJobs(
+                self, parts.store, parts.moves, site, new JobTargets(this::openNodes), events, this::userName);
+        storeWatch = new StoreWatch(stored, this::openNodes);
         drain = new JobDrainLoop(
                 self, parts.nodeDrain, mover, parts.engine, new CallerTies(parts.moves, parts.connections), requeues);
     }
@@ -91,6 +96,7 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
         registry.start();
         requeues.start();
         drain.start();
+        storeWatch.start();
     }
 
     public JobStarts starts() {
@@ -103,6 +109,10 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
 
     public JobMoves moves() {
         return parts.moves;
+    }
+
+    public StoreWatch storeWatch() {
+        return storeWatch;
     }
 
     public JobEvents events() {
@@ -127,10 +137,12 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     }
 
     private List<JobTargets.Candidate> candidates() {
+        return openNodes().stream().filter(node -> !node.name().equals(self)).toList();
+    }
+
+    private List<JobTargets.Candidate> openNodes() {
         return site.nodes().stream()
-                .filter(row -> !row.name().equals(self)
-                        && row.report().availability().isOpen()
-                        && site.exchangesJobsWith(row.name()))
+                .filter(row -> row.report().availability().isOpen() && site.exchangesJobsWith(row.name()))
                 .map(row -> new JobTargets.Candidate(
                         row.name(), row.report().reading(), row.ageMillis() >= SiteJobs.SILENT_MILLIS))
                 .toList();
@@ -144,19 +156,11 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     public ControlMessage.Answer answer(ControlMessage.JobControlQuestion question, Caller caller)
             throws OperatorException {
         // A platform thread, because moves trace processes and block in system calls.
-        FutureTask<Object> task = new FutureTask<>(() -> carryOut(question.request(), caller));
+        FutureTask<ControlMessage.Answer> task =
+                new FutureTask<>(() -> carryOut(question.id(), question.request(), caller));
         Thread.ofPlatform().daemon().name("job request").start(task);
         try {
-            Object value = task.get();
-            return switch (value) {
-                case MoveResult result -> new ControlMessage.MoveEnded(question.id(), result);
-                case NodeAvailability availability ->
-                    new ControlMessage.AvailabilityAnswer(question.id(), availability);
-                case HomeJobs jobs ->
-                    new ControlMessage.JobControlAnswer(
-                            question.id(), ApiJson.write(jobs).toString());
-                default -> new ControlMessage.JobControlAnswer(question.id(), JobJson.GSON.toJson(value));
-            };
+            return task.get();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new OperatorException("stopping", "node " + self + " is stopping");
@@ -168,31 +172,56 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
         }
     }
 
-    private Object carryOut(JobRequest request, Caller caller) throws OperatorException {
-        return switch (request.kind()) {
-            case LIST -> listing.rows(request.job(), viewOf(caller));
-            case OVERVIEW -> overview.of(viewOf(caller), drain::switchOffAnswer);
-            case FREE -> drain.free(request.text());
-            case IDENTIFY ->
-                registry.identify(request.pid())
-                        .orElseThrow(() -> new OperatorException(
-                                "unknown-job",
-                                "process " + request.pid() + " of " + self
-                                        + " belongs to no job; see `fulcrum jobs` and `fulcrum adopt --job`"));
-            case EXPLAIN -> orders.explain(request, caller);
-            case MIGRATE -> orders.migrate(request, caller);
-            case KILL -> orders.kill(request, caller);
-            case RESUME, DISCARD -> orders.resolve(request.job(), request.kind() == JobRequest.Kind.RESUME, caller);
-            case DRAIN -> {
-                NodeAvailability availability = drain.order(drainOrder(request), request.text(), caller);
+    private ControlMessage.Answer carryOut(long id, JobRequest request, Caller caller) throws OperatorException {
+        return switch (request) {
+            case JobRequest.ListJobs r -> json(id, listing.rows(r.job(), viewOf(caller)));
+            case JobRequest.Overview _ ->
+                new ControlMessage.JobControlAnswer(
+                        id,
+                        ApiJson.write(overview.of(
+                                        viewOf(caller), storeWatch.rows(viewOf(caller)), drain::switchOffAnswer))
+                                .toString());
+            case JobRequest.Free r -> json(id, drain.free(r.subject()));
+            case JobRequest.Identify r -> json(id, identify(r.pid()));
+            case JobRequest.Explain r -> json(id, orders.explain(r.move(), caller));
+            case JobRequest.Migrate r ->
+                new ControlMessage.MoveEnded(id, orders.migrate(r.move(), r.pauseMillis(), caller));
+            case JobRequest.Kill r -> json(id, orders.kill(r, caller));
+            case JobRequest.Resolve r ->
+                json(
+                        id,
+                        orders.openMove(r.job()).isPresent() || parts.store.isEmpty()
+                                ? orders.resolve(r.job(), r.resumes(), caller)
+                                : stored.resolve(r, caller));
+            case JobRequest.Drain r -> {
+                NodeAvailability availability = drain.order(drainOrder(r.options()), r.reason(), caller);
                 parts.membership.refreshOwnReport();
-                yield availability;
+                yield new ControlMessage.AvailabilityAnswer(id, availability);
             }
-            case DRAIN_PLAN -> drain.plan(drainOrder(request));
-            case DRAIN_STATE -> drain.state();
-            case SLURM_LIMITS -> parts.slurm.receiveLimits(caller.node(), request.text());
-            case UNMANAGED -> drain.unmanaged(this::userName);
+            case JobRequest.DrainPlan r -> json(id, drain.plan(drainOrder(r.options())));
+            case JobRequest.DrainState _ -> json(id, drain.state());
+            case JobRequest.SlurmLimits r ->
+                new ControlMessage.JobControlAnswer(id, parts.slurm.receiveLimits(caller.node(), r.json()));
+            case JobRequest.Unmanaged _ -> json(id, drain.unmanaged(this::userName));
+            case JobRequest.Hibernate r -> new ControlMessage.MoveEnded(id, orders.hibernate(r, caller));
+            case JobRequest.ListStored r -> json(id, stored.rows(r.job(), viewOf(caller)));
+            case JobRequest.Resume r -> new ControlMessage.MoveEnded(id, stored.resume(r, caller));
+            case JobRequest.CancelResume r -> json(id, stored.cancelResume(r.job(), caller));
+            case JobRequest.KillStored r -> json(id, stored.kill(r, caller));
+            case JobRequest.CheckStore r -> json(id, stored.check(r.reseals()));
         };
+    }
+
+    private static ControlMessage.Answer json(long id, Object value) {
+        return new ControlMessage.JobControlAnswer(id, JobJson.GSON.toJson(value));
+    }
+
+    private String identify(int pid) throws OperatorException {
+        return registry.identify(pid)
+                .orElseThrow(() -> new OperatorException(
+                        "unknown-job",
+                        "process " + pid + " of " + self
+                                + " belongs to no job; see `fulcrum jobs` and `fulcrum adopt --job`"));
     }
 
     /** A caller without an account here has a certificate that permits to see the cluster. */
@@ -204,10 +233,17 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
                         || parts.people.isViewer(caller.uid()));
     }
 
-    private static JobDrainOrder drainOrder(JobRequest request) {
+    private JobDrainOrder drainOrder(JobRequest.DrainOptions options) throws OperatorException {
+        if (options.hibernates() && parts.store.isEmpty()) {
+            throw new OperatorException(
+                    Obstacle.STORAGE.code(), self + " has no checkpoint.directory, so it cannot store jobs");
+        }
         return new JobDrainOrder(
-                request.nohup(),
-                request.number() > 0 ? Optional.of(Instant.now().plusSeconds(request.number())) : Optional.empty());
+                options.nohup(),
+                options.deadlineSeconds() > 0
+                        ? Optional.of(Instant.now().plusSeconds(options.deadlineSeconds()))
+                        : Optional.empty(),
+                options.hibernates());
     }
 
     @Override
@@ -239,7 +275,7 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     public Optional<String> locate(String jobId) {
         return site.survey(jobId, Caller.runtimeOf(self)).latest().stream()
                 .findFirst()
-                .map(JobRow::home);
+                .map(row -> row.stored() != null ? Job.STORAGE : row.home());
     }
 
     @Override
@@ -265,8 +301,23 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     }
 
     @Override
-    public BatchProxy awaitProxy(Job job) throws IOException {
-        return requeues.awaitProxy(job);
+    public JobParticipant participantOf(Job job) {
+        return requeues.participantOf(job);
+    }
+
+    @Override
+    public Optional<JobStore> store() {
+        return parts.store;
+    }
+
+    @Override
+    public boolean isStored(String jobId) {
+        return storeWatch.isStored(jobId);
+    }
+
+    @Override
+    public List<String> otherNodes() {
+        return site.storingNodes().stream().filter(node -> !node.equals(self)).toList();
     }
 
     @Override
@@ -297,11 +348,13 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     /** Starts no more moves, because the runtime stops. The next runtime continues the drain. */
     public void pauseDrain() {
         drain.close();
+        storeWatch.close();
     }
 
     @Override
     public void close() {
         drain.close();
+        storeWatch.close();
         requeues.close();
         registry.close();
     }

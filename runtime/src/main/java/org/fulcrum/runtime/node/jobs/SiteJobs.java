@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.jobs;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -8,11 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.security.Caller;
 
@@ -48,18 +51,59 @@ public record SiteJobs(Membership membership) {
         return membership.controlPlane().requests();
     }
 
-    /** Asks all nodes for a job, or for all jobs if the id is empty. */
+    /** Asks all nodes and the checkpoint directory for a job, or for all jobs if the id is empty. */
     public JobSurvey survey(String id, Caller caller) {
-        List<String> names = nodes().stream().map(MemberTable.Row::name).toList();
-        JobSurvey survey = survey(names, id, caller);
+        JobSurvey survey = surveyOnce(id, caller);
         // The new home of a job may have answered just before a move, and the old home just after the move.
-        return survey.jobs().size() == survey.latest().size() ? survey : survey(names, id, caller);
+        boolean isComplete = survey.jobs().size() == survey.latest().size()
+                && (survey.silent().contains(Job.STORAGE)
+                        || survey.latest().stream().noneMatch(row -> row.home().equals(Job.STORAGE)));
+        return isComplete ? survey : surveyOnce(id, caller);
     }
 
-    /** Asks for one job. If the job runs at its likely home, no other node is asked. */
+    /** A node knows a job before it takes the job out of the checkpoint directory. So the directory comes first. */
+    private JobSurvey surveyOnce(String id, Caller caller) {
+        JobSurvey stored = stored(id, caller);
+        JobSurvey living = survey(nodes().stream().map(MemberTable.Row::name).toList(), id, caller);
+        return new JobSurvey(
+                Stream.concat(living.rows().stream(), stored.rows().stream()).toList(),
+                living.answered(),
+                Stream.concat(living.silent().stream(), stored.silent().stream())
+                        .toList());
+    }
+
+    /** Returns the nodes that can store jobs and have sent news just now. This node is first, if it is one of them. */
+    public List<String> storingNodes() {
+        String self = membership.name();
+        return nodes().stream()
+                .filter(row -> row.name().equals(self)
+                        || row.ageMillis() < SILENT_MILLIS && requests().storesJobs(row.name()))
+                .map(MemberTable.Row::name)
+                .sorted(Comparator.comparing((String name) -> !name.equals(self))
+                        .thenComparing(name -> name))
+                .toList();
+    }
+
+    private JobSurvey stored(String id, Caller caller) {
+        return storingNodes().stream()
+                .findFirst()
+                .map(node -> requests()
+                        .askAboutJobs(node, new JobRequest.ListStored(id), caller)
+                        .handle((json, failed) -> failed == null
+                                ? new JobSurvey(
+                                        List.of(JobJson.GSON.fromJson(json, JobRow[].class)), Set.of(), List.of())
+                                : new JobSurvey(List.of(), Set.of(), List.of(Job.STORAGE)))
+                        .join())
+                .orElse(new JobSurvey(List.of(), Set.of(), List.of()));
+    }
+
+    /** Asks for one job. If the job is at its likely home, nobody else is asked. A stored job has the empty home. */
     public JobSurvey find(String id, String likelyHome, Caller caller) {
-        JobSurvey first = survey(List.of(likelyHome), id, caller);
-        return hasRunningJob(first.rows()) ? first : survey(id, caller);
+        JobSurvey first = likelyHome.isEmpty() ? stored(id, caller) : survey(List.of(likelyHome), id, caller);
+        boolean isStillStored = first.rows().stream()
+                .map(JobRow::stored)
+                .anyMatch(image -> image != null && image.resumingOn().isEmpty());
+        return hasRunningJob(first.rows()) || isStillStored ? first : survey(id, caller);
     }
 
     private JobSurvey survey(List<String> names, String id, Caller caller) {
@@ -72,8 +116,8 @@ public record SiteJobs(Membership membership) {
             names.stream()
                     .skip(from)
                     .limit(MAX_ASKED_AT_ONCE)
-                    .forEach(node -> pending.put(
-                            node, requests().askAboutJobs(node, JobRequest.of(JobRequest.Kind.LIST, id, 0), caller)));
+                    .forEach(node ->
+                            pending.put(node, requests().askAboutJobs(node, new JobRequest.ListJobs(id), caller)));
             long startNanos = System.nanoTime();
             while (!pending.isEmpty()
                     && (id.isEmpty() || !hasRunningJob(rows))

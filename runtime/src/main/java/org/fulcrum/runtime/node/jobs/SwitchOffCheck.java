@@ -10,12 +10,13 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.slurm.Requeues;
 
@@ -97,17 +98,15 @@ record SwitchOffCheck(
         return needs;
     }
 
-    /** Returns one need per guest. {@code stuck} has the obstacles of guests, each after the key and a colon. */
-    List<NodeNeed> guests(List<String> stuck) {
+    /** Returns one need per guest. */
+    List<NodeNeed> guests(NodeAvailability availability) {
         List<NodeNeed> needs = new ArrayList<>(Collections.nCopies(
                 engine.arrivingGuests(), new NodeNeed(NodeNeed.Kind.GUEST, "", "a guest is still arriving", true)));
         engine.guests().forEach(guest -> {
             String key = guest.key().toString();
-            String start = key + ": ";
-            needs.add(stuck.stream()
-                    .filter(line -> line.startsWith(start))
-                    .map(line -> new NodeNeed(NodeNeed.Kind.GUEST, key, line.substring(start.length())))
-                    .findFirst()
+            needs.add(availability
+                    .obstacleOf(guest.key())
+                    .map(text -> new NodeNeed(NodeNeed.Kind.GUEST, key, text))
                     .orElse(NodeNeed.waiting(NodeNeed.Kind.GUEST, key)));
         });
         return needs;

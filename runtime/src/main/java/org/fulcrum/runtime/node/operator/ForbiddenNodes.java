@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.job.JobConnections;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.process.ProcessStatus;
+import org.fulcrum.runtime.remotestart.JobConnections;
 import org.fulcrum.runtime.security.PeerWatches;
 
 /** Cuts this node's connections with nodes that are forbidden, and knows which programs that ends. Thread-safe. */

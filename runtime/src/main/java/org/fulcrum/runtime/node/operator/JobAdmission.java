@@ -5,9 +5,9 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.job.JobOwner;
-import org.fulcrum.runtime.job.JobRules;
-import org.fulcrum.runtime.job.JobTicket;
+import org.fulcrum.runtime.remotestart.JobOwner;
+import org.fulcrum.runtime.remotestart.JobRules;
+import org.fulcrum.runtime.remotestart.JobTicket;
 import org.fulcrum.runtime.security.Identity;
 
 /**

@@ -29,37 +29,59 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
                 .thenApplyAsync(json -> ApiJson.read(JsonParser.parseString(json), type), Thread::startVirtualThread);
     }
 
-    private <T> CompletableFuture<T> ask(String node, JobRequest.Kind kind, Class<T> type) {
-        return ask(node, JobRequest.of(kind, "", 0), type);
-    }
-
-    private static JobRequest order(JobRequest.Kind kind, JobKey job, String text, int number) {
-        return new JobRequest(kind, job.id(), job.pid(), text, number, false, false);
+    private static JobRequest.Move order(JobKey job, Destination to) {
+        return new JobRequest.Move(job.id(), job.pid(), to.word(), false, false);
     }
 
     @Override
     public CompletableFuture<HomeJobs> ofNode(String node) {
-        return ask(node, JobRequest.Kind.OVERVIEW, HomeJobs.class);
+        return ask(node, new JobRequest.Overview(), HomeJobs.class);
     }
 
     @Override
     public CompletableFuture<Verdict> explain(JobKey job, Destination to) {
-        return ask(job.home(), order(JobRequest.Kind.EXPLAIN, job, to.word(), 0), Verdict.class);
+        return ask(job.home(), new JobRequest.Explain(order(job, to)), Verdict.class);
     }
 
     @Override
     public CompletableFuture<MoveResult> move(JobKey job, Destination to) {
-        return requests.moveJob(job.home(), order(JobRequest.Kind.MIGRATE, job, to.word(), 0), caller);
+        return requests.moveJob(job.home(), new JobRequest.Migrate(order(job, to), 0), caller);
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
+        return requests.moveJob(job.home(), new JobRequest.Hibernate(job.id(), job.pid(), nohup), caller);
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles) {
+        return requests.moveJob(
+                job.home(),
+                new JobRequest.Resume(job.id(), new Destination.Best().word(), acceptsChangedFiles, false),
+                caller);
+    }
+
+    @Override
+    public CompletableFuture<String> cancelResume(String node, String id) {
+        return ask(node, new JobRequest.CancelResume(id), String.class);
     }
 
     @Override
     public CompletableFuture<Integer> signal(JobKey job, int signal) {
-        return ask(job.home(), order(JobRequest.Kind.KILL, job, "", signal), Integer.class);
+        return ask(
+                job.home(),
+                job.pid() == 0
+                        ? new JobRequest.KillStored(job.id(), signal)
+                        : new JobRequest.Kill(job.id(), job.pid(), signal),
+                Integer.class);
     }
 
     @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node) {
-        return ask(node, JobRequest.Kind.DRAIN_PLAN, JobDrainPlan.class)
+    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates) {
+        return ask(
+                        node,
+                        new JobRequest.DrainPlan(new JobRequest.DrainOptions(0, false, hibernates)),
+                        JobDrainPlan.class)
                 .thenCombine(
                         unmanaged(node),
                         (plan, unmanaged) -> new SwitchOffPlan(
@@ -67,7 +89,7 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
     }
 
     private CompletableFuture<List<String>> unmanaged(String node) {
-        return ask(node, JobRequest.Kind.UNMANAGED, String[].class).thenApply(List::of);
+        return ask(node, new JobRequest.Unmanaged(), String[].class).thenApply(List::of);
     }
 
     private static SwitchOffPlan.Step step(JobDrainPlan.Step step) {
@@ -89,14 +111,17 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
     }
 
     @Override
-    public CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds) {
+    public CompletableFuture<NodeAvailability> drain(
+            String node, String reason, int deadlineSeconds, boolean hibernates) {
         return requests.drainJobs(
-                node, new JobRequest(JobRequest.Kind.DRAIN, "", 0, reason, deadlineSeconds, false, false), caller);
+                node,
+                new JobRequest.Drain(new JobRequest.DrainOptions(deadlineSeconds, false, hibernates), reason),
+                caller);
     }
 
     @Override
     public CompletableFuture<SwitchOffState> drainState(String node) {
-        return ask(node, JobRequest.Kind.DRAIN_STATE, JobDrainState.class)
+        return ask(node, new JobRequest.DrainState(), JobDrainState.class)
                 .thenCompose(state -> (state.ordered() && state.needs().isEmpty()
                                 ? unmanaged(node)
                                 : CompletableFuture.completedFuture(List.<String>of()))
@@ -111,6 +136,6 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
 
     @Override
     public CompletableFuture<String> free(String node, String subject) {
-        return ask(node, new JobRequest(JobRequest.Kind.FREE, "", 0, subject, 0, false, false), String.class);
+        return ask(node, new JobRequest.Free(subject), String.class);
     }
 }

@@ -42,18 +42,18 @@ final class ConsoleCalls {
             case "jobs" -> operator.jobs().ofNode(fields.text("node"));
             case "job-explain" -> operator.jobs().explain(job(fields), Destination.parse(fields.text("to")));
             case "job-migrate" -> operator.jobs().move(job(fields), Destination.parse(fields.text("to")));
+            case "job-hibernate" -> operator.jobs().hibernate(job(fields), fields.flag("nohup"));
+            case "job-resume" -> operator.jobs().resume(job(fields), fields.flag("force"));
+            case "job-cancel-resume" -> operator.jobs().cancelResume(fields.text("node"), fields.text("job"));
             case "job-kill" -> operator.jobs().signal(job(fields), fields.number("signal"));
-            case "job-drain-plan" -> operator.jobs().planDrain(fields.text("node"));
+            case "job-drain-plan" -> operator.jobs().planDrain(fields.text("node"), fields.flag("hibernate"));
             case "job-drain" ->
                 operator.jobs()
                         .drain(
                                 fields.text("node"),
                                 fields.optionalText("reason").orElse(""),
-                                fields.optionalText("deadlineSeconds")
-                                                .orElse("0")
-                                                .equals("0")
-                                        ? 0
-                                        : fields.number("deadlineSeconds"));
+                                fields.numberOrZero("deadlineSeconds"),
+                                fields.flag("hibernate"));
             case "job-drain-state" -> operator.jobs().drainState(fields.text("node"));
             case "job-free" -> operator.jobs().free(fields.text("node"), fields.text("job"));
             case "events" -> operator.archive().events(fields.time("since"));
@@ -69,6 +69,6 @@ final class ConsoleCalls {
     }
 
     private static JobKey job(RequestFields fields) throws OperatorException {
-        return new JobKey(fields.text("job"), fields.text("home"), fields.number("pid"));
+        return new JobKey(fields.text("job"), fields.text("home"), fields.numberOrZero("pid"));
     }
 }

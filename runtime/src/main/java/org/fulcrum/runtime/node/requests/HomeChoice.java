@@ -4,12 +4,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.job.CallerRights;
-import org.fulcrum.runtime.job.JobOwner;
-import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
+import org.fulcrum.runtime.remotestart.CallerRights;
+import org.fulcrum.runtime.remotestart.JobOwner;
+import org.fulcrum.runtime.remotestart.JobTicket;
 import org.fulcrum.runtime.scheduling.JobHosts;
 import org.fulcrum.runtime.security.Caller;
 

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.requests;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -8,6 +9,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
@@ -16,7 +19,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.node.jobs.JobRow;
 import org.fulcrum.runtime.node.jobs.JobSurvey;
@@ -47,16 +50,22 @@ record JobVerbs(
             case "job-signal-check" -> checkSignal();
             case "job-explain" -> explain();
             case "job-migrate" -> migrate();
+            case "job-hibernate" -> hibernate();
+            case "job-resume" -> resume();
+            case "job-store" -> checkStore();
             case "job-kill" -> kill();
             case "job-resolve" -> resolve();
             case "job-drain" ->
                 LocalReplies.ok(
                         "standing",
                         SnapshotJson.availability(LocalReplies.await(member.requests()
-                                .drainJobs(fields.text("node"), drainRequest(JobRequest.Kind.DRAIN), view.reader()))));
-            case "job-drain-plan" -> askDrainedNode("plan", JobRequest.Kind.DRAIN_PLAN);
-            case "job-drain-state" -> askDrainedNode("drain", JobRequest.Kind.DRAIN_STATE);
-            case "job-unmanaged" -> askDrainedNode("unmanaged", JobRequest.Kind.UNMANAGED);
+                                .drainJobs(
+                                        fields.text("node"),
+                                        new JobRequest.Drain(drainOptions(), optionalText("reason")),
+                                        view.reader()))));
+            case "job-drain-plan" -> askDrainedNode("plan", new JobRequest.DrainPlan(drainOptions()));
+            case "job-drain-state" -> askDrainedNode("drain", new JobRequest.DrainState());
+            case "job-unmanaged" -> askDrainedNode("unmanaged", new JobRequest.Unmanaged());
             default -> throw new OperatorException("unknown-verb", "no such verb: " + verb);
         };
     }
@@ -98,7 +107,7 @@ record JobVerbs(
                         .get()
                         .jobs()
                         .moves()
-                        .isOfShutdown(fields.number("signal"), numberOrZero("pid"), isSet("own"));
+                        .isOfShutdown(fields.number("signal"), fields.numberOrZero("pid"), fields.flag("own"));
         return LocalReplies.ok("shutdown", new JsonPrimitive(isOfShutdown));
     }
 
@@ -110,7 +119,7 @@ record JobVerbs(
 
     private JsonObject explain() throws OperatorException {
         JobRow job = livingJob(id());
-        JsonElement verdict = ask(job.home(), order(JobRequest.Kind.EXPLAIN, job, optionalText("to"), 0));
+        JsonElement verdict = ask(job.home(), new JobRequest.Explain(move(job, optionalText("to"))));
         return LocalReplies.ok("verdict", SnapshotJson.verdict(JobJson.GSON.fromJson(verdict, Verdict.class)));
     }
 
@@ -136,8 +145,15 @@ record JobVerbs(
     }
 
     private JsonObject cancelJob() throws OperatorException {
-        JobRow job = livingJob(id());
-        return cancel(new ProcessKey(job.home(), job.pid()));
+        JobRow job = knownJob(id());
+        JobRow.Stored image = job.stored();
+        if (image == null) {
+            return cancel(new ProcessKey(requireLiving(job).home(), job.pid()));
+        }
+        if (image.resumingOn().isEmpty()) {
+            throw new OperatorException("not-moving", "no move is in progress");
+        }
+        return LocalReplies.ok("to", ask(image.resumingOn(), new JobRequest.CancelResume(job.id())));
     }
 
     private JsonObject cancel(ProcessKey process) throws OperatorException {
@@ -147,26 +163,89 @@ record JobVerbs(
 
     private JsonObject migrate() throws OperatorException, IOException {
         JobRow job = livingJob(id());
-        JobRequest order = order(JobRequest.Kind.MIGRATE, job, fields.text("to"), MoveReply.pauseMillis(fields));
+        return await(
+                job.home(), job, new JobRequest.Migrate(move(job, fields.text("to")), MoveReply.pauseMillis(fields)));
+    }
+
+    private JsonObject await(String node, JobRow job, JobRequest order) throws OperatorException, IOException {
         JsonObject answer = reply.await(
-                new ProcessKey(job.home(), job.pid()), member.requests().moveJob(job.home(), order, view.reader()));
+                move -> move.job().equals(Optional.of(job.id())),
+                member.requests().moveJob(node, order, view.reader()));
         answer.addProperty("job", job.id());
         return answer;
+    }
+
+    /** A job that is stored already counts as a success, so that a script can repeat the order. */
+    private JsonObject hibernate() throws OperatorException, IOException {
+        JobRow job = knownJob(id());
+        JobRow.Stored image = job.stored();
+        if (image != null && image.resumingOn().isEmpty() && job.detail().isEmpty()) {
+            JsonObject answer = LocalReplies.ok("job", new JsonPrimitive(job.id()));
+            answer.addProperty("accepted", true);
+            return answer;
+        }
+        return await(
+                requireLiving(job).home(), job, new JobRequest.Hibernate(job.id(), job.pid(), fields.flag("nohup")));
+    }
+
+    private JsonObject resume() throws OperatorException, IOException {
+        JobRow job = knownJob(id());
+        if (!job.state().equals(JobRow.STORED)) {
+            throw new OperatorException(
+                    "not-stored",
+                    "job " + job.id() + " is not stored, but " + job.state()
+                            + (job.detail().isEmpty() ? "" : ": " + job.detail()));
+        }
+        return await(
+                storingNode(),
+                job,
+                new JobRequest.Resume(
+                        job.id(), fields.text("to"), fields.flag("force"), fields.flag("allowCpuMismatch")));
+    }
+
+    private String storingNode() throws OperatorException {
+        return new SiteJobs(member.membership())
+                .storingNodes().stream()
+                        .findFirst()
+                        .orElseThrow(() -> new OperatorException("no-node", "no node of this site can store jobs"));
+    }
+
+    /** Asks all nodes about the checkpoint directory, or lets one node seal all jobs with its newest key. */
+    private JsonObject checkStore() throws OperatorException {
+        boolean reseals = fields.flag("reseal");
+        List<CompletableFuture<String>> answers = (reseals
+                        ? List.of(storingNode())
+                        : new SiteJobs(member.membership()).storingNodes())
+                .stream()
+                        .map(node ->
+                                member.requests().askAboutJobs(node, new JobRequest.CheckStore(reseals), view.reader()))
+                        .toList();
+        JsonArray reports = new JsonArray();
+        for (CompletableFuture<String> answer : answers) {
+            reports.add(JsonParser.parseString(
+                    LocalReplies.awaitAtMost(answer, Long.MAX_VALUE).orElseThrow()));
+        }
+        return LocalReplies.ok("nodes", reports);
     }
 
     private JsonObject kill() throws OperatorException {
         String id = id();
         long deadline = System.nanoTime() + KILL_TIMEOUT_NANOS;
         while (true) {
-            JobRow job = livingJob(id);
+            JobRow job = knownJob(id);
             boolean isLastTry = System.nanoTime() - deadline >= 0;
             try {
                 JsonObject answer = LocalReplies.ok(
-                        "processes", ask(job.home(), order(JobRequest.Kind.KILL, job, "", numberOrZero("signal"))));
+                        "processes",
+                        job.state().equals(JobRow.STORED)
+                                ? ask(storingNode(), new JobRequest.KillStored(id, fields.numberOrZero("signal")))
+                                : ask(
+                                        requireLiving(job).home(),
+                                        new JobRequest.Kill(id, job.pid(), fields.numberOrZero("signal"))));
                 answer.addProperty("job", id);
                 return answer;
             } catch (OperatorException refused) {
-                if (isLastTry || !refused.code().equals(Jobs.BUSY_CODE)) {
+                if (isLastTry || !Set.of(Jobs.BUSY_CODE, "not-stored").contains(refused.code())) {
                     throw refused;
                 }
             }
@@ -175,9 +254,9 @@ record JobVerbs(
     }
 
     private JsonObject resolve() throws OperatorException {
-        JobRequest.Kind kind = switch (fields.text("decision")) {
-            case "resume" -> JobRequest.Kind.RESUME;
-            case "discard" -> JobRequest.Kind.DISCARD;
+        boolean resumes = switch (fields.text("decision")) {
+            case "resume" -> true;
+            case "discard" -> false;
             default -> throw new OperatorException("bad-request", "\"decision\" must be resume or discard");
         };
         String id = id();
@@ -188,7 +267,7 @@ record JobVerbs(
                         .toList();
         List<String> holders = homes(rows, JobRow.IN_DOUBT);
         List<String> running = homes(rows, JobRow.RUNNING);
-        if (kind == JobRequest.Kind.RESUME && !holders.isEmpty() && !running.isEmpty()) {
+        if (resumes && !holders.isEmpty() && !running.isEmpty()) {
             throw new OperatorException(
                     "job-runs",
                     "job " + id + " already runs on " + running.getFirst() + "; its frozen copy can only be discarded");
@@ -200,29 +279,30 @@ record JobVerbs(
                             + "; run this command on the node whose copy you mean");
         }
         JsonObject answer = LocalReplies.ok(
-                "node", ask(holders.size() == 1 ? holders.getFirst() : member.self(), JobRequest.of(kind, id, 0)));
+                "node",
+                ask(holders.size() == 1 ? holders.getFirst() : member.self(), new JobRequest.Resolve(id, resumes)));
         answer.addProperty("job", id);
         return answer;
     }
 
     private static List<String> homes(List<JobRow> rows, String state) {
         return rows.stream()
-                .filter(row -> row.state().equals(state))
+                .filter(row -> row.state().equals(state) && row.stored() == null)
                 .map(JobRow::home)
                 .toList();
     }
 
-    private JsonObject askDrainedNode(String name, JobRequest.Kind kind) throws OperatorException {
-        return LocalReplies.ok(name, ask(fields.text("node"), drainRequest(kind)));
+    private JsonObject askDrainedNode(String name, JobRequest request) throws OperatorException {
+        return LocalReplies.ok(name, ask(fields.text("node"), request));
     }
 
-    private JobRequest drainRequest(JobRequest.Kind kind) throws OperatorException {
-        return new JobRequest(
-                kind, "", 0, optionalText("reason"), numberOrZero("deadlineSeconds"), isSet("nohup"), false);
+    private JobRequest.DrainOptions drainOptions() throws OperatorException {
+        return new JobRequest.DrainOptions(
+                fields.numberOrZero("deadlineSeconds"), fields.flag("nohup"), fields.flag("hibernate"));
     }
 
-    private JobRequest order(JobRequest.Kind kind, JobRow job, String to, int number) {
-        return new JobRequest(kind, job.id(), job.pid(), to, number, isSet("nohup"), isSet("allowCpuMismatch"));
+    private JobRequest.Move move(JobRow job, String to) {
+        return new JobRequest.Move(job.id(), job.pid(), to, fields.flag("nohup"), fields.flag("allowCpuMismatch"));
     }
 
     /** Returns the id of the job that the request names by its id, by its id in Slurm, or by a process. */
@@ -239,8 +319,7 @@ record JobVerbs(
                 .orElseThrow(() -> new OperatorException(
                         "bad-request",
                         "'" + text + "' is neither the id of a job, nor slurm/ID, nor PID, nor NODE:PID"));
-        return ask(process.home(), JobRequest.of(JobRequest.Kind.IDENTIFY, "", process.pid()))
-                .getAsString();
+        return ask(process.home(), new JobRequest.Identify(process.pid())).getAsString();
     }
 
     /**
@@ -265,16 +344,27 @@ record JobVerbs(
                 .find(id, fields.optionalText("home").orElse(member.self()), view.reader());
     }
 
-    private JobRow livingJob(String id) throws OperatorException {
-        JobRow job = visibleJobs(find(id)).stream()
+    private JobRow knownJob(String id) throws OperatorException {
+        return visibleJobs(find(id)).stream()
                 .findFirst()
                 .orElseThrow(() -> new OperatorException(
                         "unknown-job", "no node that answers knows job " + id + "; see `fulcrum jobs`"));
+    }
+
+    private JobRow livingJob(String id) throws OperatorException {
+        return requireLiving(knownJob(id));
+    }
+
+    private static JobRow requireLiving(JobRow job) throws OperatorException {
+        String start = "job " + job.id();
         return switch (job.state()) {
             case JobRow.RUNNING, JobRow.MOVING -> job;
-            case JobRow.ENDED -> throw new OperatorException(job.state(), "job " + id + " has ended");
-            default ->
-                throw new OperatorException(job.state(), "job " + id + " is " + job.state() + ": " + job.detail());
+            case JobRow.ENDED -> throw new OperatorException(job.state(), start + " has ended");
+            case JobRow.STORED ->
+                throw new OperatorException(
+                        job.state(),
+                        start + " is stored; " + (job.detail().isEmpty() ? "see `fulcrum resume`" : job.detail()));
+            default -> throw new OperatorException(job.state(), start + " is " + job.state() + ": " + job.detail());
         };
     }
 
@@ -285,15 +375,7 @@ record JobVerbs(
                         .orElseThrow());
     }
 
-    private boolean isSet(String name) {
-        return fields.optionalText(name).equals(Optional.of("true"));
-    }
-
     private String optionalText(String name) throws OperatorException {
         return fields.optionalText(name).orElse("").isEmpty() ? "" : fields.text(name);
-    }
-
-    private int numberOrZero(String name) throws OperatorException {
-        return fields.optionalText(name).orElse("0").equals("0") ? 0 : fields.number(name);
     }
 }

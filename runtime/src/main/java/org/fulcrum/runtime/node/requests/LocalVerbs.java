@@ -15,8 +15,6 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
-import org.fulcrum.runtime.job.JobTicket;
-import org.fulcrum.runtime.job.StartedJobs;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.process.ManagedMarker;
@@ -29,6 +27,8 @@ import org.fulcrum.runtime.node.membership.CpuBaseline;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.socket.VerbHandler;
 import org.fulcrum.runtime.node.socket.VerbHandler.Progress;
+import org.fulcrum.runtime.remotestart.JobTicket;
+import org.fulcrum.runtime.remotestart.StartedJobs;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 
@@ -154,7 +154,7 @@ public final class LocalVerbs implements VerbHandler {
             environment.add(JobStarts.BEST_HOME + "=1");
         }
         answer.add("environment", environment);
-        boolean best = fields.optionalText("best").filter("true"::equals).isPresent();
+        boolean best = fields.flag("best");
         if (!here.isBest()) {
             member.nodeParts()
                     .filter(local -> !local.jobs().areLeaving())
@@ -322,8 +322,7 @@ public final class LocalVerbs implements VerbHandler {
     }
 
     static MoveOrder moveOrder(RequestFields fields) throws OperatorException {
-        boolean mismatch =
-                fields.optionalText("allowCpuMismatch").filter("true"::equals).isPresent();
+        boolean mismatch = fields.flag("allowCpuMismatch");
         return (mismatch ? MoveOrder.PLAIN.withCpuMismatchAllowed() : MoveOrder.PLAIN)
                 .withTiming(MoveTiming.ofPause(MoveReply.pauseMillis(fields)));
     }

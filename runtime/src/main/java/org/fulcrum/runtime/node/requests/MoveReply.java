@@ -4,6 +4,8 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -25,23 +27,29 @@ record MoveReply(ClusterOperator operator, RequestFields fields, VerbHandler.Pro
         return millis;
     }
 
-    /** Returns the answer. {@code process} is the moving process, or the first process of the moving job. */
+    /** Returns the answer about the move of a process. */
     JsonObject await(ProcessKey process, CompletableFuture<MoveResult> pending) throws OperatorException, IOException {
+        return await(move -> move.process().equals(process), pending);
+    }
+
+    /** Returns the answer. {@code isMeant} finds the move among all moves. */
+    JsonObject await(Predicate<Activity> isMeant, CompletableFuture<MoveResult> pending)
+            throws OperatorException, IOException {
         boolean waits = fields.optionalText("wait").map("true"::equals).orElse(true);
         Optional<MoveResult> result = LocalReplies.awaitAtMost(pending, waits ? PROGRESS_MILLIS : NO_WAIT_MILLIS);
         while (waits && result.isEmpty()) {
-            progress.send(progressLine(process));
+            progress.send(progressLine(isMeant));
             result = LocalReplies.awaitAtMost(pending, PROGRESS_MILLIS);
         }
         return LocalReplies.move(result);
     }
 
-    private JsonObject progressLine(ProcessKey process) {
+    private JsonObject progressLine(Predicate<Activity> isMeant) {
         JsonObject line = new JsonObject();
         line.add(
                 "progress",
                 operator.snapshot().activities().stream()
-                        .filter(a -> a.process().equals(process) && a.result().isEmpty())
+                        .filter(a -> isMeant.test(a) && a.result().isEmpty())
                         .findFirst()
                         .map(SnapshotJson::activity)
                         .orElseGet(JsonObject::new));

@@ -37,6 +37,16 @@ record RequestFields(JsonObject request) {
         return Integer.parseInt(text);
     }
 
+    /** Returns the number in a field; 0 if the field is missing. */
+    int numberOrZero(String name) throws OperatorException {
+        return optionalText(name).orElse("0").equals("0") ? 0 : number(name);
+    }
+
+    /** Returns whether a field is true. */
+    boolean flag(String name) {
+        return optionalText(name).equals(Optional.of("true"));
+    }
+
     /**
      * Returns the process in a required field, written as {@code NODE:PID}, or as {@code PID} for the node
      * {@code home}.

@@ -257,12 +257,10 @@ final class SelfService {
             throws OperatorException {
         for (Reason reason : refused.reasons()) {
             if (ALREADY_THERE_CODES.contains(reason.code())) {
-                // The reason from BestNode begins with "stays: ". The answer below already contains this word.
-                String reasonText = reason.text().replaceFirst("^stays: ", "");
                 String node = to instanceof Destination.Node target
                         ? target.name()
                         : locate(process).node();
-                return report(process, "stays", node, process + " stays on " + node + ": " + reasonText);
+                return report(process, "stays", node, process + " stays on " + node + ": " + reason.text());
             }
         }
         String code = refused.reasons().stream().map(Reason::code).findFirst().orElse("refused");

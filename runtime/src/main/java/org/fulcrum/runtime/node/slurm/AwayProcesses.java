@@ -24,13 +24,13 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
-import org.fulcrum.runtime.move.job.Job;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Peers;
@@ -160,14 +160,7 @@ public final class AwayProcesses implements Peers {
                 pids.stream().filter(JobGroups::isFrozen).toList());
         return requests.askAboutJobs(
                 host,
-                new JobRequest(
-                        JobRequest.Kind.SLURM_LIMITS,
-                        Job.SLURM_PREFIX + job.id(),
-                        0,
-                        JobLimits.GSON.toJson(limits),
-                        0,
-                        false,
-                        false),
+                new JobRequest.SlurmLimits(Job.SLURM_PREFIX + job.id(), JobLimits.GSON.toJson(limits)),
                 Caller.runtimeOf(self));
     }
 

@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.node.slurm;
 
 import java.util.Set;
-import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.job.Job;
 
 /** The jobs of this node, as the handover of Slurm jobs sees them. Implementations are thread-safe. */
 public interface LocalJobs {

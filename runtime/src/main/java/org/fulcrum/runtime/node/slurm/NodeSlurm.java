@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.move.job.JobMoves;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
@@ -84,8 +84,8 @@ public final class NodeSlurm implements SlurmAdmission, AutoCloseable {
     }
 
     /** Applies the limits that a home node has sent. Returns the usage of its guests. */
-    public Object receiveLimits(String home, String json) {
-        return guests.receive(home, JobLimits.GSON.fromJson(json, JobLimits.class));
+    public String receiveLimits(String home, String json) {
+        return JobLimits.GSON.toJson(guests.receive(home, JobLimits.GSON.fromJson(json, JobLimits.class)));
     }
 
     /** Waits up to 10 s until the guests have left what Slurm has just allocated. Returns whether they have. */

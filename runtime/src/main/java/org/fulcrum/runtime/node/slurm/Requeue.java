@@ -15,20 +15,20 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobMoves;
-import org.fulcrum.runtime.move.job.RecordFiles;
 import org.fulcrum.runtime.move.steps.FaultPoints;
-import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.InterimGroup;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
+import org.fulcrum.runtime.wire.RecordFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -277,10 +277,6 @@ final class Requeue {
                     "ReservationName=" + reservation,
                     "TimeLimit=" + record.minutesLeft(0),
                     "StartTime=now");
-            OptionalLong mebibytes = record.mebibytesOn(!record.target().equals(context.self));
-            if (mebibytes.isPresent()) {
-                SlurmController.update(slurmJob, "MinMemoryNode=" + mebibytes.getAsLong());
-            }
         } catch (SlurmException failed) {
             reservedNode = "";
             // If the controller answers this question, it has refused the request.

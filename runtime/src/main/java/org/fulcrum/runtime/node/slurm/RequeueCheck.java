@@ -11,12 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.linux.inventory.MemoryNeed;
-import org.fulcrum.runtime.linux.job.ProcessId;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.PowerSaving;
@@ -177,32 +176,6 @@ record RequeueCheck(SlurmJob slurmJob, BatchProxy proxy, List<Reason> warnings, 
                         .map(left -> System.currentTimeMillis() + left.toMillis())
                         .orElse(0L),
                 slurmJob.isRequeueable(),
-                "",
-                slurmJob.memoryBytes(),
-                addedBytesOn(node));
-    }
-
-    /**
-     * Returns the memory that the next allocation gets in addition. Processes that share pages since a fork get
-     * separate copies, which would take the room into which the job may still grow. 0 if the node lacks this memory.
-     */
-    long addedBytesOn(SlurmNode node) {
-        long copies = MemoryNeed.of(Set.copyOf(proxy.followers()), 0)
-                .notableCopyBytes(proxy.job().limitBytes());
-        return slurmJob.memoryBytes() > 0 && node.freeBytes() > slurmJob.memoryBytes() + copies + (1 << 20)
-                ? copies
-                : 0;
-    }
-
-    /** Replaces the warning about the room below the limit, if the limit grows with the copies. */
-    static Reason withAddedMemory(Reason finding, long addedBytes) {
-        return addedBytes > 0
-                        && finding.severity() == Reason.Severity.WARNING
-                        && finding.code().equals(Obstacle.MEMORY.code())
-                ? Reason.warning(
-                        finding.code(),
-                        "the processes share memory since a fork and get separate copies, so the new allocation has "
-                                + Math.round(addedBytes / 1e6) + " MB more")
-                : finding;
+                "");
     }
 }

@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.node.slurm;
 
-import java.util.OptionalLong;
-import org.fulcrum.runtime.move.job.Job;
+import org.fulcrum.runtime.job.Job;
 
 /**
  * The stored state of a {@link Requeue}. Everything else is read from Slurm and from the control groups.
@@ -11,8 +10,6 @@ import org.fulcrum.runtime.move.job.Job;
  * @param restarts Slurm's count of requeues during the allocation that must end
  * @param endMillis the end of the job's time, in milliseconds since 1970; 0 if it has no limit
  * @param drainReason the reason of a drain in Slurm that was lifted for the job, or empty
- * @param memoryBytes the memory of the first allocation; 0 in records of release 0.2
- * @param addedBytes the further memory that the job needs on another node
  */
 public record RequeueRecord(
         Job job,
@@ -23,9 +20,7 @@ public record RequeueRecord(
         int restarts,
         long endMillis,
         boolean wasRequeueable,
-        String drainReason,
-        long memoryBytes,
-        long addedBytes) {
+        String drainReason) {
     /** The stages, in their order. */
     public enum Stage {
         /** The first allocation is untouched. A failure returns the processes to it. */
@@ -38,47 +33,16 @@ public record RequeueRecord(
 
     RequeueRecord with(Stage next) {
         return new RequeueRecord(
-                job,
-                next,
-                firstTarget,
-                target,
-                cores,
-                restarts,
-                endMillis,
-                wasRequeueable,
-                drainReason,
-                memoryBytes,
-                addedBytes);
+                job, next, firstTarget, target, cores, restarts, endMillis, wasRequeueable, drainReason);
     }
 
     RequeueRecord withTarget(String node, int restartsSoFar) {
         return new RequeueRecord(
-                job,
-                stage,
-                firstTarget,
-                node,
-                cores,
-                restartsSoFar,
-                endMillis,
-                wasRequeueable,
-                drainReason,
-                memoryBytes,
-                addedBytes);
+                job, stage, firstTarget, node, cores, restartsSoFar, endMillis, wasRequeueable, drainReason);
     }
 
     RequeueRecord withDrainReason(String reason) {
-        return new RequeueRecord(
-                job,
-                stage,
-                firstTarget,
-                target,
-                cores,
-                restarts,
-                endMillis,
-                wasRequeueable,
-                reason,
-                memoryBytes,
-                addedBytes);
+        return new RequeueRecord(job, stage, firstTarget, target, cores, restarts, endMillis, wasRequeueable, reason);
     }
 
     /** Returns the remaining time plus {@code extraMinutes}, as Slurm reads it. Slurm counts whole minutes. */
@@ -87,12 +51,5 @@ public record RequeueRecord(
                 ? "UNLIMITED"
                 : Long.toString(
                         Math.max(1, Math.ceilDiv(endMillis - System.currentTimeMillis(), 60_000)) + extraMinutes);
-    }
-
-    /** Returns the memory for the next allocation in MiB, as Slurm reads it. Empty if it must not change. */
-    OptionalLong mebibytesOn(boolean isOtherNode) {
-        return addedBytes == 0
-                ? OptionalLong.empty()
-                : OptionalLong.of(Math.ceilDiv(memoryBytes + (isOtherNode ? addedBytes : 0), 1L << 20));
     }
 }

@@ -12,8 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -25,22 +23,22 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.log.Failures;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobMoves;
-import org.fulcrum.runtime.move.job.JobTransport;
-import org.fulcrum.runtime.move.job.RecordFiles;
 import org.fulcrum.runtime.move.steps.FaultPoints;
-import org.fulcrum.runtime.platform.job.Obstacle;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmNode;
+import org.fulcrum.runtime.wire.RecordFiles;
 
-/** Moves jobs of Slurm together with their allocation, and other jobs as usual. Thread-safe. */
+/** Moves jobs of Slurm together with their allocation. Thread-safe. */
 public final class Requeues implements JobTransport, AutoCloseable {
     private static final int VERSION = 1;
-    private static final long PROXY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long PROXY_POLL_NANOS = 100_000_000;
+
     private static final JobMoves.Options AFTER_RESTART =
             new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.DRAIN);
 
@@ -102,9 +100,7 @@ public final class Requeues implements JobTransport, AutoCloseable {
 
     @Override
     public Predicate<String> possibleHomes(Job job) throws OperatorException {
-        if (!job.isOfSlurm()) {
-            return _ -> true;
-        }
+
         try {
             RequeueCheck check = check(job);
             Set<String> names = check.nodesWithRoom(context.self()).keySet();
@@ -121,11 +117,15 @@ public final class Requeues implements JobTransport, AutoCloseable {
     /** Consoles ask about all jobs without a node, again and again. These questions do not reach the controller. */
     @Override
     public Verdict explain(Job job, Optional<String> node, JobMoves.Options options) {
-        if (!job.isOfSlurm()) {
-            return context.moves().explain(job, node, options);
+        if (node.equals(Optional.of(Job.STORAGE))) {
+            return Verdict.of(
+                    List.of(blocker(
+                            RequeueCheck.refusal(job, "cannot hibernate, because it would lose its allocation"))),
+                    0,
+                    0);
         }
         Optional<RequeueCheck> passed = Optional.empty();
-        long addedBytes = 0;
+
         try {
             if (node.isEmpty() && options.cause() != MoveCause.ORDER) {
                 BatchProxy unusedProxy = RequeueCheck.localChecks(context.self(), job, context.jobs());
@@ -133,17 +133,14 @@ public final class Requeues implements JobTransport, AutoCloseable {
                 RequeueCheck check = check(job);
                 passed = Optional.of(check);
                 if (node.isPresent()) {
-                    addedBytes = check.addedBytesOn(roomOn(node.get(), job, check));
+                    SlurmNode unusedRoom = roomOn(node.get(), job, check);
                 }
             }
         } catch (OperatorException | IOException obstacle) {
             return Verdict.of(List.of(blocker(obstacle)), 0, 0);
         }
         Verdict verdict = context.moves().explain(job, node, options);
-        List<Reason> reasons = new ArrayList<>();
-        for (Reason finding : verdict.reasons()) {
-            reasons.add(RequeueCheck.withAddedMemory(finding, addedBytes));
-        }
+        List<Reason> reasons = new ArrayList<>(verdict.reasons());
         passed.ifPresent(check -> {
             reasons.addAll(check.warnings());
             check.powerSavingBlocker(verdict.estimatedTotalMillis()).ifPresent(reasons::add);
@@ -155,9 +152,7 @@ public final class Requeues implements JobTransport, AutoCloseable {
     @Override
     public MoveResult move(Job job, String node, JobMoves.Options options, Consumer<Reason> warnings)
             throws OperatorException {
-        if (!job.isOfSlurm()) {
-            return context.moves().move(job, node, options, warnings);
-        }
+
         Optional<String> exhausted = failures.obstacle(job.id()).filter(_ -> options.cause() != MoveCause.ORDER);
         if (exhausted.isPresent()) {
             return new MoveResult.Refused(List.of(blocker(RequeueCheck.refusal(job, exhausted.get()))));
@@ -172,11 +167,7 @@ public final class Requeues implements JobTransport, AutoCloseable {
         Requeue requeue;
         try {
             check = check(job); // again, because the examination can take seconds
-            requeue = new Requeue(context, check.firstRecord(job, node, roomOn(node, job, check)), options, warning -> {
-                if (!warning.code().equals(Obstacle.MEMORY.code())) { // only the first allocation shows the job's limit
-                    warnings.accept(warning);
-                }
-            });
+            requeue = new Requeue(context, check.firstRecord(job, node, roomOn(node, job, check)), options, warnings);
         } catch (OperatorException | IOException obstacle) {
             return new MoveResult.Refused(List.of(blocker(obstacle)));
         }
@@ -187,9 +178,6 @@ public final class Requeues implements JobTransport, AutoCloseable {
             open.remove(job.id(), requeue);
             if (result.succeeded()) {
                 check.warnings().forEach(warnings);
-                verdict.reasons().stream()
-                        .filter(finding -> finding.code().equals(Obstacle.MEMORY.code()))
-                        .forEach(warnings);
             } else if (result instanceof MoveResult.RolledBack(Reason cause) && requeue.hasRequeued()) {
                 failures.add(job.id(), cause.text());
             }
@@ -199,23 +187,25 @@ public final class Requeues implements JobTransport, AutoCloseable {
         }
     }
 
+    /** Returns the part of Slurm in one move of a job. */
+    public JobParticipant participantOf(Job job) {
+        return job.isOfSlurm() ? new SlurmParticipant(context.self(), job) : JobParticipant.NONE;
+    }
+
+    /** Returns what moves a job: this object for a job of Slurm, and the engine for all others. */
+    public JobTransport transportOf(Job job) {
+        return job.isOfSlurm() ? this : context.moves();
+    }
+
+    /** Each rollback costs two requeues. */
+    @Override
+    public boolean rollsBackCheaply() {
+        return false;
+    }
+
     /** Lets a drain try the jobs again whose handovers have failed. */
     public void forgetFailures() {
         failures.clear();
-    }
-
-    /** Returns the proxy that waits for a job on this node. Waits up to 20 s for its start. */
-    public BatchProxy awaitProxy(Job job) throws IOException {
-        long deadline = System.nanoTime() + PROXY_TIMEOUT_NANOS;
-        do {
-            Optional<BatchProxy> proxy =
-                    BatchProxy.find(context.self(), job.slurmId(), job.uid()).filter(found -> found.awaits(job.id()));
-            if (proxy.isPresent()) {
-                return proxy.get();
-            }
-            LockSupport.parkNanos(PROXY_POLL_NANOS);
-        } while (System.nanoTime() - deadline < 0);
-        throw new IOException("Slurm has not started job " + job.slurmId() + " on " + context.self() + " within 20 s");
     }
 
     /** Returns one need per open handover. */

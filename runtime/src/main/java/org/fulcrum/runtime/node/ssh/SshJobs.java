@@ -34,20 +34,36 @@ record SshJobs(SshConnection connection) implements Jobs {
     }
 
     @Override
+    public CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
+        return connection.call("job-hibernate", fields(job, "nohup", nohup), MoveResult.class);
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles) {
+        return connection.call("job-resume", fields(job, "force", acceptsChangedFiles), MoveResult.class);
+    }
+
+    @Override
+    public CompletableFuture<String> cancelResume(String node, String id) {
+        return connection.call("job-cancel-resume", Map.of("node", node, "job", id), String.class);
+    }
+
+    @Override
     public CompletableFuture<Integer> signal(JobKey job, int signal) {
         return connection.call("job-kill", fields(job, "signal", signal), Integer.class);
     }
 
     @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node) {
-        return connection.call("job-drain-plan", Map.of("node", node), SwitchOffPlan.class);
+    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates) {
+        return connection.call("job-drain-plan", Map.of("node", node, "hibernate", hibernates), SwitchOffPlan.class);
     }
 
     @Override
-    public CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds) {
+    public CompletableFuture<NodeAvailability> drain(
+            String node, String reason, int deadlineSeconds, boolean hibernates) {
         return connection.call(
                 "job-drain",
-                Map.of("node", node, "reason", reason, "deadlineSeconds", deadlineSeconds),
+                Map.of("node", node, "reason", reason, "deadlineSeconds", deadlineSeconds, "hibernate", hibernates),
                 NodeAvailability.class);
     }
 

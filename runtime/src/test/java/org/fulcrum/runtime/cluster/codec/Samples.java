@@ -37,8 +37,6 @@ import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
-import org.fulcrum.runtime.job.JobOwner;
-import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.rules.Reservation;
@@ -46,6 +44,8 @@ import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.LocalUser;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.platform.SiteUser;
+import org.fulcrum.runtime.remotestart.JobOwner;
+import org.fulcrum.runtime.remotestart.JobTicket;
 import org.fulcrum.runtime.security.Identity;
 
 /** One sample of each kind of message. Each field has a different value than the fields next to it. */
@@ -118,7 +118,7 @@ public final class Samples {
         all.put(
                 "JobControlQuestion",
                 new ControlMessage.JobControlQuestion(
-                        54, new JobRequest(JobRequest.Kind.MIGRATE, "j-a", 7, "n2", 9, true, false)));
+                        54, new JobRequest.Migrate(new JobRequest.Move("j-a", 7, "n2", true, false), 9)));
         all.put("JobControlAnswer", new ControlMessage.JobControlAnswer(55, "[]"));
         all.put("KeysQuestion", new ControlMessage.KeysQuestion(40));
         all.put("KeysAnswer", new ControlMessage.KeysAnswer(41, "00ff"));
@@ -157,9 +157,12 @@ public final class Samples {
                         23, 4711, new ProcessTerms.Change(Optional.of(ProcessTerms.Kind.OVERDUE), Optional.of(true))));
         all.put("Termed", new ControlMessage.TermsAnswer(24, new ProcessTerms(ProcessTerms.Kind.URGENT, true)));
         all.put("Planned", new ControlMessage.PlanAnswer(22, plan()));
-        NodeReport withRounds = report().withRounds(_ -> new Activity.Copy(2, 350, 25));
+        NodeReport withRounds = report().withActivities(move -> move.with(new Activity.Copy(2, 350, 25)));
         all.put("NodeReport with rounds", withRounds);
         all.put("ListsAnswer with rounds", new ControlMessage.ListsAnswer(53, withRounds));
+        NodeReport withJobs = withRounds.withActivities(move -> move.ofJob(Optional.of("j-a")));
+        all.put("NodeReport with jobs", withJobs);
+        all.put("ListsAnswer with jobs", new ControlMessage.ListsAnswer(53, withJobs));
         all.put(
                 "MoveQuestion with timing",
                 new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.PLAIN.withTiming(new MoveTiming(200, 9_000))));

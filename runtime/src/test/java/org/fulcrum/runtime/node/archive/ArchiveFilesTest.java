@@ -170,7 +170,7 @@ class ArchiveFilesTest {
 
     @Test
     void onlyOwnerAndOperatorsSeeTheWarningsOfAMove() {
-        StoredEvent event = move(1).withWarnings(List.of("/tmp/plan stays behind"));
+        StoredEvent event = move(1).ofJob("j-a", List.of("/tmp/plan stays behind"));
 
         assertEquals(
                 event.warnings(), event.visibleTo(ROOT).orElseThrow().toEvent().warnings());

@@ -23,10 +23,10 @@ import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.input.file.PropertyLines;
-import org.fulcrum.runtime.job.JobRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OutageTimeouts;
+import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
@@ -77,6 +77,8 @@ class ConfigFileTest {
                 "people.viewer=",
                 "audit.file=/var/a",
                 "record.directory=/var/x",
+                "checkpoint.directory=/shared/c",
+                "checkpoint.key=/etc/c",
                 "timeout.peer=30",
                 "timeout.reconnect=900"));
         List<Seed> seeds = List.of(new Seed("10.0.0.1", 7800), new Seed("host-2", 99));
@@ -117,7 +119,9 @@ class ConfigFileTest {
                                 Optional.of(Path.of("/var/a"))),
                         Optional.empty(),
                         new OutageTimeouts(Duration.ofSeconds(30), Duration.ofSeconds(900)),
-                        false),
+                        false,
+                        Optional.of(Path.of("/shared/c")),
+                        Optional.of(Path.of("/etc/c"))),
                 config);
     }
 
@@ -148,7 +152,9 @@ class ConfigFileTest {
                 SecuritySettings.DEFAULT,
                 Optional.empty(),
                 OutageTimeouts.DEFAULT,
-                false);
+                false,
+                Optional.empty(),
+                Optional.empty());
         assertEquals(expected, config);
     }
 

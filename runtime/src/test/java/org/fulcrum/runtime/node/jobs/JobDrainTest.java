@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the order, the targets and the retries of a drain of jobs. */
 class JobDrainTest {
-    private static final JobDrainOrder PLAIN = new JobDrainOrder(false, Optional.empty());
+    private static final JobDrainOrder PLAIN = new JobDrainOrder(false, Optional.empty(), false);
     private static final NodeReading IDLE = new NodeReading(2, 0, 1, 0, 0, 1L << 33, 1L << 33, 0, 0, 0, 0);
 
     private final ScriptedJobMoves moves = new ScriptedJobMoves();
@@ -40,7 +40,7 @@ class JobDrainTest {
         JobTargets targets = new JobTargets(() -> Stream.of("n2", "n3")
                 .map(name -> new JobTargets.Candidate(name, IDLE, false))
                 .toList());
-        mover = new JobMover(registry, moves, moves, targets, ended::add);
+        mover = new JobMover(registry, moves, _ -> moves, targets, ended::add);
         drain = new JobDrain(mover, started::add, clockMillis::get);
     }
 
@@ -129,7 +129,7 @@ class JobDrainTest {
         assertEquals(
                 List.of(valuable, large, young),
                 Stream.of(young, large, valuable)
-                        .sorted(JobDrain.precedence(new JobDrainOrder(false, Optional.of(Instant.MAX))))
+                        .sorted(JobDrain.precedence(new JobDrainOrder(false, Optional.of(Instant.MAX), false)))
                         .toList());
     }
 }

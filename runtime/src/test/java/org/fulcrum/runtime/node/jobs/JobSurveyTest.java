@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.List;
 import java.util.Set;
-import org.fulcrum.runtime.platform.job.ReturnState;
+import org.fulcrum.runtime.job.scratch.ReturnState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +30,8 @@ class JobSurveyTest {
                 "",
                 List.of(),
                 null,
-                report);
+                report,
+                null);
     }
 
     private static JobRow merged(int status, String returnState) {

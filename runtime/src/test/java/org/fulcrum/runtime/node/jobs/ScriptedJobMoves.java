@@ -16,10 +16,11 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.move.job.Job;
-import org.fulcrum.runtime.move.job.JobHome;
-import org.fulcrum.runtime.move.job.JobMoves;
-import org.fulcrum.runtime.platform.job.ReturnState;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobHome;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.move.JobStorage;
+import org.fulcrum.runtime.job.scratch.ReturnState;
 
 /** Moves no process, but reports departures to its home. */
 public final class ScriptedJobMoves implements JobMoves {
@@ -34,6 +35,11 @@ public final class ScriptedJobMoves implements JobMoves {
     @Override
     public void start(JobHome home) {
         onLeft = home::left;
+    }
+
+    @Override
+    public JobStorage storage() {
+        throw new UnsupportedOperationException("the script stores no job");
     }
 
     @Override

@@ -25,9 +25,6 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.Parameters;
-import org.fulcrum.runtime.job.JobConnections;
-import org.fulcrum.runtime.job.JobRules;
-import org.fulcrum.runtime.job.JobTicket;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.node.AllWelcome;
 import org.fulcrum.runtime.node.Policies;
@@ -35,6 +32,9 @@ import org.fulcrum.runtime.node.ScriptedEngine;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.slurm.SlurmAdmission;
 import org.fulcrum.runtime.platform.NodeReading;
+import org.fulcrum.runtime.remotestart.JobConnections;
+import org.fulcrum.runtime.remotestart.JobRules;
+import org.fulcrum.runtime.remotestart.JobTicket;
 import org.fulcrum.runtime.scheduling.AvailabilityFile;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
@@ -168,7 +168,7 @@ class HomeNodeRequestsTest {
         Reason reason =
                 assertInstanceOf(MoveResult.Refused.class, result).reasons().getFirst();
         assertEquals("no-better-node", reason.code());
-        assertTrue(reason.text().startsWith("stays: n1"), reason::text);
+        assertTrue(reason.text().startsWith("no node is better than n1"), reason::text);
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.Operator;
@@ -128,6 +129,15 @@ final class DetailsFetcher {
                 .filter(node ->
                         !node.observer() && site.map(node.site()::equals).orElse(true))
                 .toList();
+        // The first node also reports the stored jobs.
+        nodes.stream()
+                .filter(node -> node.ageMillis() < Freshness.SILENT_MILLIS)
+                .map(NodeSnapshot::name)
+                .min(Comparator.naturalOrder())
+                .ifPresent(first -> snapshot.activities().stream()
+                        .filter(move -> move.result().isPresent()
+                                && List.of(move.from(), move.to()).contains(MoveCost.STORAGE))
+                        .forEach(move -> causes.merge(first, move.id() + 1, Long::sum)));
         Set<String> names = nodes.stream().map(NodeSnapshot::name).collect(Collectors.toSet());
         jobQuestions.keySet().retainAll(names);
         jobs.keySet().retainAll(names);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -23,7 +24,7 @@ public record JobEntry(JobSnapshot job, List<ProcessSnapshot> processes, Process
     private static final int SHORT_NAME_CHARACTERS = 24;
 
     static JobEntry of(JobSnapshot job, ClusterSnapshot snapshot) {
-        String home = job.key().home();
+        String home = job.image().isPresent() ? MoveCost.STORAGE : job.key().home();
         List<ProcessSnapshot> processes = new ArrayList<>(job.members().size());
         job.members()
                 .forEach(member ->
@@ -78,8 +79,13 @@ public record JobEntry(JobSnapshot job, List<ProcessSnapshot> processes, Process
         return job.key().id();
     }
 
+    /** Returns the home node, or {@link MoveCost#STORAGE}. */
     public String home() {
-        return job.key().home();
+        return total.key().home();
+    }
+
+    public boolean isStored() {
+        return job.image().isPresent();
     }
 
     /** Returns the name that the user has given, or else the short command. */

@@ -31,13 +31,8 @@ public final class JobIndex {
         // processes.
         reports.forEach((home, report) -> report.jobs().stream()
                 .filter(_ -> !isDown.test(home))
-                .forEach(job -> byId.merge(
-                        job.key().id(),
-                        JobEntry.of(job, snapshot),
-                        (a, b) -> b.hasEnded()
-                                        || b.processes().size() > a.processes().size()
-                                ? b
-                                : a)));
+                .forEach(job ->
+                        byId.merge(job.key().id(), JobEntry.of(job, snapshot), (a, b) -> rank(b) > rank(a) ? b : a)));
         for (JobEntry job : byId.values()) {
             job.job()
                     .members()
@@ -49,7 +44,14 @@ public final class JobIndex {
         }
     }
 
-    /** Returns the living jobs, and the latest jobs that have ended. */
+    /** A report with processes is newer than a stored job, and that is newer than a report whose processes are gone. */
+    private static int rank(JobEntry report) {
+        return report.hasEnded()
+                ? Integer.MAX_VALUE
+                : report.isStored() ? 1 : 2 * report.processes().size();
+    }
+
+    /** Returns the living and the stored jobs, and the latest jobs that have ended. */
     public Collection<JobEntry> all() {
         return Collections.unmodifiableCollection(byId.values());
     }

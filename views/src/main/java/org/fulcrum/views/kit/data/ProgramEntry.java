@@ -52,7 +52,7 @@ public record ProgramEntry(
                 job.home(),
                 total.user(),
                 total.command(),
-                job.hasEnded() ? null : total,
+                job.hasEnded() || job.isStored() ? null : total,
                 false,
                 false,
                 Optional.of(job));
@@ -131,6 +131,11 @@ public record ProgramEntry(
         return running != null && !user.isEmpty() && job.isEmpty();
     }
 
+    /** Returns whether the entry is a stored job, which has neither a home nor a pid. */
+    public boolean isStored() {
+        return job.filter(JobEntry::isStored).isPresent();
+    }
+
     /** Returns the command without directories. */
     public String name() {
         if (job.isPresent()) {
@@ -149,7 +154,8 @@ public record ProgramEntry(
 
     /** Returns the state in one or two words. */
     public String state() {
-        if (job.isPresent() && (running != null || job.get().hasEnded())) {
+        if (job.isPresent()
+                && (running != null || job.get().hasEnded() || job.get().isStored())) {
             return job.get().state();
         }
         if (unreachable) {

@@ -81,10 +81,18 @@ public final class DrainVerb extends StandingVerb {
     @Option(names = "--nohup", description = "With --jobs: free the jobs from terminals and pipes of the node.")
     private boolean nohup;
 
+    @Option(
+            names = "--hibernate",
+            description = "With --jobs: store the jobs for which no node has room. They resume by themselves.")
+    private boolean hibernate;
+
     @Override
     protected int run(LocalClient local) throws IOException {
         if (!jobs && (nohup || deadline != null)) {
             return fail(ExitStatus.USAGE, "--deadline and --nohup require --jobs");
+        }
+        if (!jobs && hibernate) {
+            return fail(ExitStatus.USAGE, "--hibernate requires --jobs");
         }
         long deadlineSeconds = deadlineSeconds();
         Targets nodes = nodes(local);
@@ -101,7 +109,7 @@ public final class DrainVerb extends StandingVerb {
             local.close(); // each request has its own connection, so that the wait survives a restart
         }
         Function<String, JobDrainCommand> ofJobs =
-                node -> new JobDrainCommand(this, node, reason, nohup, deadlineSeconds);
+                node -> new JobDrainCommand(this, node, reason, nohup, hibernate, deadlineSeconds);
         if (plan) {
             return forEach(nodes, node -> jobs ? ofJobs.apply(node).printPlan() : plan(local, node));
         }

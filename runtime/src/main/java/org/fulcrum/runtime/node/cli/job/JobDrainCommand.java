@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param verb prints the output
  * @param deadlineSeconds time until the machine is switched off; 0 for no deadline
  */
-public record JobDrainCommand(Verb verb, String node, String reason, boolean nohup, long deadlineSeconds) {
+public record JobDrainCommand(
+        Verb verb, String node, String reason, boolean nohup, boolean hibernates, long deadlineSeconds) {
     private static final long POLL_NANOS = 100_000_000;
     private static final long STALL_SECONDS = 60;
 
@@ -149,6 +150,7 @@ public record JobDrainCommand(Verb verb, String node, String reason, boolean noh
         request.addProperty("node", node);
         request.addProperty("reason", reason);
         request.addProperty("nohup", nohup);
+        request.addProperty("hibernate", hibernates);
         request.addProperty("deadlineSeconds", deadlineSeconds);
         return verb.askAgain(request);
     }

@@ -30,7 +30,7 @@ final class JobTables {
             Column.of("STATE", "state"),
             Column.of("STATUS", JobTables::status)
                     .sortedBy(job -> job.get("status").isJsonNull() ? -1 : Tables.doubleValue(job, "status")),
-            Column.of("HOME,node", "home"),
+            Column.of("HOME,node", job -> job.get("stored") instanceof JsonObject ? "-" : Tables.text(job, "home")),
             Column.ofCount("PID", "pid").optional(),
             Column.of("USER", "user"),
             Column.of("PROCESSES", job -> Integer.toString(processCount(job))).sortedBy(JobTables::processCount),

@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
         description = "Sends a signal to all processes of a job, on any node of this site.",
         footer = {
             "",
+            "A stored job ends by HUP, INT, QUIT, KILL and TERM, and takes no other signal.",
             "If the job is moving, the signal waits up to 60 s for the end of the move.",
             "",
             "Examples:",

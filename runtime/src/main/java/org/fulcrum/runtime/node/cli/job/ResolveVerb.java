@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.cli.job;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.cli.select.NodeNames;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Verb;
@@ -41,7 +42,10 @@ public final class ResolveVerb extends Verb {
                 node,
                 request,
                 "node",
-                holder -> List.of("the copy of job " + job + " on " + holder.getAsString()
-                        + (resume ? " is resumed" : " is discarded")));
+                holder -> List.of(
+                        holder.getAsString().equals(Job.STORAGE)
+                                ? "job " + job + (resume ? " is stored again" : " has ended")
+                                : "the copy of job " + job + " on " + holder.getAsString()
+                                        + (resume ? " is resumed" : " is discarded")));
     }
 }

@@ -12,12 +12,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.text.DurationConverter;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
+import org.fulcrum.runtime.node.jobs.JobRow;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Parameters;
         description = "Waits for the end of a job on any node of this site, and ends with the status of the job.",
         footer = {
             "",
-            "The wait continues while the job moves, while its home does not answer, and while the local node restarts.",
+            "The wait continues while the job moves or is stored, while its home does not answer, and while the local node restarts.",
             "Exit status: that of the job, or 128 plus its signal; 1 unknown job; 69 job lost, or status unknown;",
             "124 timeout. With several jobs, it is the first status that is not 0.",
             "Filters select the jobs that are running, or else the last one that has ended.",
@@ -114,11 +116,21 @@ public final class WaitVerb extends Verb {
                 }
                 request.add("job", row.get("id"));
                 request.add("home", row.get("home"));
-                printNotice(job, Tables.text(row, "detail"));
+                String detail = row.get("detail").getAsString();
+                printNotice(
+                        job,
+                        detail.isEmpty() && Tables.text(row, "state").equals(JobRow.STORED)
+                                ? "it is stored"
+                                : PlainText.of(detail));
             } else if (!request.has("home") || answer.getAsJsonArray("answered").contains(request.get("home"))) {
                 return fail(ExitStatus.REFUSED, "no node that answers knows job " + job + "; see `fulcrum jobs`");
             } else {
-                printNotice(job, "its home " + Tables.text(request, "home") + " does not answer");
+                String home = request.get("home").getAsString();
+                printNotice(
+                        job,
+                        home.isEmpty()
+                                ? "the checkpoint directory does not show it"
+                                : "its home " + PlainText.of(home) + " does not answer");
             }
             if (questions++ > 0) { // the first answer may be old
                 long waitedNanos = System.nanoTime() - startNanos;

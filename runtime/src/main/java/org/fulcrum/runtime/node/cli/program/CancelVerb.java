@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.node.cli.job.MovingVerb;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.select.ProcessFilter;
 import org.fulcrum.runtime.node.cli.table.ProcessTable;
@@ -40,13 +41,6 @@ public final class CancelVerb extends Verb {
     @Mixin
     private ProcessFilter filter = new ProcessFilter();
 
-    /** Returns the request that cancels the move of a program. */
-    static JsonObject cancellation(String program) {
-        JsonObject request = request("cancel");
-        request.addProperty("job", program);
-        return request;
-    }
-
     @Override
     protected int run(LocalClient node) throws IOException {
         return forEach(
@@ -68,7 +62,7 @@ public final class CancelVerb extends Verb {
     }
 
     private int cancel(LocalClient node, String program) throws IOException {
-        JsonObject answer = node.ask(cancellation(program), Verb::ignoreProgress);
+        JsonObject answer = node.ask(MovingVerb.cancellation(program), Verb::ignoreProgress);
         if (!isOk(answer)) {
             return printRefusal(answer);
         }

@@ -1,30 +1,22 @@
 package org.fulcrum.runtime.node.cli.program;
 
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGINT;
-
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.input.Durations;
+import org.fulcrum.runtime.node.cli.job.MovingVerb;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.select.NodeNames;
 import org.fulcrum.runtime.node.cli.select.ProcessFilter;
 import org.fulcrum.runtime.node.cli.table.ProcessTable;
-import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.CommandException;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Targets;
-import org.fulcrum.runtime.node.cli.text.Terminal;
-import org.fulcrum.runtime.node.cli.text.Verb;
-import org.fulcrum.runtime.node.service.CaughtSignal;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -55,13 +47,7 @@ import picocli.CommandLine.Parameters;
             "  fulcrum migrate 4711 n2 --allow-cpu-mismatch   even if n2 lacks instructions that the program may use",
             "  fulcrum migrate 4711 n2 --no-wait   only order the move; `fulcrum top` shows its progress"
         })
-public final class MigrateVerb extends Verb {
-    private static final long SHOW_AFTER_MILLIS = 1_000;
-
-    /** A cancellation may overtake its order, and is then repeated after this time. */
-    private static final long CANCEL_RETRY_NANOS = 200_000_000;
-
-    private final long startedAt = System.nanoTime();
+public final class MigrateVerb extends MovingVerb {
 
     @Parameters(
             arity = "1..*",
@@ -102,14 +88,9 @@ public final class MigrateVerb extends Verb {
                     "Wanted pause, such as 200ms or 2s (default: pauseMillis of the policy). A program that writes too fast for it is slowed down.")
     private @Nullable String pause;
 
-    private final boolean catchesInterrupt;
-    private boolean progressShown;
-    private volatile String process = "";
-    private volatile boolean interrupted;
-
     /** Creates the verb. With {@code catchesInterrupt}, Ctrl-C cancels the move. */
     public MigrateVerb(boolean catchesInterrupt) {
-        this.catchesInterrupt = catchesInterrupt;
+        super(catchesInterrupt);
     }
 
     @Override
@@ -125,17 +106,12 @@ public final class MigrateVerb extends Verb {
         String to = NodeNames.of(node).resolveDestination(words.getLast());
         Set<String> arrived = new HashSet<>();
         Targets targets = filter.usesWords(programs) ? JobFilter.named(node, programs) : select(node, to, arrived);
-        if (wait && catchesInterrupt) {
-            process = targets.names().getFirst();
-            Thread.ofPlatform().daemon().name("Ctrl-C").start(this::cancelOnInterrupt);
-        }
-        return forEach(targets, next -> {
-            if (interrupted && targets.isList()) {
-                return fail(ExitStatus.REFUSED, "not moved, because of Ctrl-C");
-            }
-            process = next;
-            return arrived.contains(next) ? printText(next + " is already there") : move(node, to, pauseMillis);
-        });
+        return moveEach(
+                targets,
+                wait,
+                next -> arrived.contains(next)
+                        ? printText(next + " is already there")
+                        : move(node, next, to, pauseMillis));
     }
 
     private OptionalLong pauseMillis() {
@@ -164,7 +140,7 @@ public final class MigrateVerb extends Verb {
         return filter.targetsOf(processes);
     }
 
-    private int move(LocalClient node, String to, OptionalLong pauseMillis) throws IOException {
+    private int move(LocalClient node, String process, String to, OptionalLong pauseMillis) throws IOException {
         JsonObject request = request(job ? "job-migrate" : "migrate");
         request.addProperty(job ? "job" : "process", process);
         request.addProperty("nohup", nohup);
@@ -172,97 +148,11 @@ public final class MigrateVerb extends Verb {
         request.addProperty("wait", wait);
         request.addProperty("allowCpuMismatch", allowCpuMismatch);
         pauseMillis.ifPresent(millis -> request.addProperty("pauseMillis", millis));
-        progressShown = false;
-        JsonObject answer = node.ask(request, this::printProgress);
-        if (progressShown) {
-            err().println();
-        }
-        return answer.has("accepted") ? printResult(answer) : printRefusal(answer);
-    }
-
-    /**
-     * The first Ctrl-C cancels the move, whose result is then printed as usual. The second one ends only this command.
-     */
-    private void cancelOnInterrupt() {
-        try {
-            CaughtSignal.listen(CaughtSignal.INTERRUPT).await();
-            interrupted = true;
-            CountDownLatch again = CaughtSignal.listen(CaughtSignal.INTERRUPT);
-            Thread.ofPlatform().daemon().name("cancel").start(this::cancel);
-            again.await();
-            Runtime.getRuntime().halt(128 + SIGINT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void cancel() {
-        try {
-            JsonObject answer = askAgain(CancelVerb.cancellation(process));
-            while (new JsonPrimitive("not-moving").equals(answer.get("code"))) {
-                LockSupport.parkNanos(CANCEL_RETRY_NANOS);
-                answer = askAgain(CancelVerb.cancellation(process));
-            }
-            if (!isOk(answer)) {
-                fail(ExitStatus.REFUSED, "cannot cancel the move: " + Tables.text(answer, "message"));
-            }
-        } catch (IOException e) {
-            fail(ExitStatus.NO_NODE, "cannot cancel the move: " + e.getMessage());
-        }
-    }
-
-    private int printResult(JsonObject answer) {
-        if (json()) {
-            print(answer);
-        }
-        if (!answer.has("result")) {
-            return printText(
-                    job
-                            ? "move ordered; `fulcrum jobs` shows its state"
-                            : "move ordered; `fulcrum top` shows its progress");
-        }
-        JsonObject result = answer.getAsJsonObject("result");
-        String text = (job ? "job " + Tables.text(answer, "job") : process) + " " + Tables.text(result, "text");
-        if (!json() && result.has("warnings")) { // a runtime of release 0.2 sends none
-            for (JsonObject warning : Tables.objects(result, "warnings")) {
-                err().println("warning " + Tables.text(warning, "code") + ": " + Tables.text(warning, "text"));
-            }
-            err().flush();
-        }
-        return isOk(answer) ? printText(text) : fail(ExitStatus.REFUSED, text);
-    }
-
-    private int printText(String text) {
-        if (!json()) {
-            out().println(text);
-            out().flush();
-        }
-        return ExitStatus.DONE;
-    }
-
-    /**
-     * Shows the progress of the move in one line and overwrites this line each time. Prints nothing during the first
-     * second, and nothing when standard error is not a terminal.
-     */
-    private void printProgress(JsonObject line) {
-        JsonObject activity = line.getAsJsonObject("progress");
-        boolean early = System.nanoTime() - startedAt < SHOW_AFTER_MILLIS * 1_000_000;
-        if (early || activity == null || !activity.has("phase") || !Terminal.isErrorTerminal()) {
-            return;
-        }
-        progressShown = true;
-        err().print("\r\033[K%s %s → %s  %s  %s of %s  %s%s"
-                .formatted(
-                        process,
-                        Tables.text(activity, "from"),
-                        Tables.text(activity, "to"),
-                        Tables.step(activity),
-                        Amount.bytes(Tables.longValue(activity, "bytesDone")),
-                        Amount.bytes(Tables.longValue(activity, "bytesTotal")),
-                        Amount.age(Tables.longValue(activity, "ageMillis")),
-                        Tables.remaining(activity)
-                                .map(time -> ", about " + time + " left")
-                                .orElse("")));
-        err().flush();
+        return send(
+                node,
+                request,
+                job
+                        ? "move ordered; `fulcrum jobs` shows its state"
+                        : "move ordered; `fulcrum top` shows its progress");
     }
 }

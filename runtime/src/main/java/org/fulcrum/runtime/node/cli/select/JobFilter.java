@@ -25,7 +25,7 @@ public class JobFilter {
     private static final Pattern PROGRAM = Pattern.compile("(.+:)?[0-9]+|j-[a-z0-9]+|slurm/.+");
 
     private static final List<String> JOB_STATES =
-            List.of("running", "moving", "in-doubt", "unreachable", "ended", "lost", "merged");
+            List.of("running", "moving", "stored", "in-doubt", "unreachable", "ended", "lost", "merged");
 
     @Option(
             names = {"-u", "--user"},

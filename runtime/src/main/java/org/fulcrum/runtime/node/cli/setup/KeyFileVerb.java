@@ -49,12 +49,17 @@ abstract class KeyFileVerb implements Callable<Integer> {
 
     /** Asks the local node about the keys of the site. If that fails, the error ends with {@code alternative}. */
     final JsonObject askForKeys(String alternative) throws IOException {
+        return ask(Verb.request("keys"), alternative).getAsJsonObject("keys");
+    }
+
+    /** Returns the answer of the local node. If there is none, the error ends with {@code alternative}. */
+    final JsonObject ask(JsonObject request, String alternative) throws IOException {
         try (LocalClient node = LocalClient.connect(socket)) {
-            JsonObject answer = node.ask(Verb.request("keys"), Verb::ignoreProgress);
+            JsonObject answer = node.ask(request, Verb::ignoreProgress);
             if (!Verb.isOk(answer)) {
                 throw new IOException(Tables.text(answer, "message") + "; " + alternative);
             }
-            return answer.getAsJsonObject("keys");
+            return answer;
         } catch (NoNodeException none) {
             throw new IOException("no node is running at " + socket + "; " + alternative, none);
         }

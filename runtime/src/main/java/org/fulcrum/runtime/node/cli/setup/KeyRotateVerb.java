@@ -6,7 +6,11 @@ import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Verb;
+import org.fulcrum.runtime.node.jobs.JobJson;
+import org.fulcrum.runtime.node.jobs.StoreReport;
 import org.fulcrum.runtime.security.ClusterKey;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,6 +35,7 @@ final class KeyRotateVerb extends KeyFileVerb {
         if (!force) {
             requireLoadedEverywhere(key, keyFile);
         }
+        String warning = key.nextStep() == ClusterKey.RotationStep.DROP ? resealStoredJobs() : "";
         ClusterKey next = key.rotated();
         next.replace(keyFile);
         String step = switch (key.nextStep()) {
@@ -40,8 +45,45 @@ final class KeyRotateVerb extends KeyFileVerb {
             case USE -> "step 2 of 3: nodes use the second CA";
             case DROP -> "step 3 of 3: the first CA is dropped\nGive partner sites the output of `fulcrum key export`.";
         };
-        return step + "\nCopy " + keyFile + " to every node. `fulcrum key status` then shows " + next.fingerprint()
-                + ".";
+        return step + warning + "\nCopy " + keyFile + " to every node. `fulcrum key status` then shows "
+                + next.fingerprint() + ".";
+    }
+
+    /** A stored job is lost with the key of its seal. Returns a warning if {@code --force} has skipped a failure. */
+    private String resealStoredJobs() throws IOException {
+        JsonObject request = Verb.request("job-store");
+        request.addProperty("reseal", true);
+        try {
+            StoreReport report = JobJson.GSON
+                    .fromJson(
+                            ask(request, "stored jobs may still need the first CA")
+                                    .get("nodes"),
+                            StoreReport[].class)[0];
+            if (report.unsealed() > 0
+                    || !report.directory().isEmpty() && report.keys().isEmpty()) {
+                throw new IOException(
+                        "stored jobs may still need the first CA: " + String.join("; ", report.problems()));
+            }
+            return "";
+        } catch (IOException e) {
+            if (!force) {
+                throw new IOException(
+                        e.getMessage() + "; --force takes the step, and such jobs can then never resume", e);
+            }
+            return "\nwarning: " + e.getMessage()
+                    + "; keep a copy of the previous key until `fulcrum doctor` shows that none does";
+        }
+    }
+
+    /** Returns whether this is the key of {@code checkpoint.key}, and all nodes have loaded it. */
+    private boolean isLoadedAsSeal(ClusterKey key) throws IOException {
+        StoreReport[] reports = JobJson.GSON.fromJson(
+                ask(Verb.request("job-store"), "--force takes the step without asking the nodes")
+                        .get("nodes"),
+                StoreReport[].class);
+        return reports.length > 0
+                && Stream.of(reports)
+                        .allMatch(report -> report.keys().equals(key.sealKeys().fingerprint()));
     }
 
     private void requireLoadedEverywhere(ClusterKey key, Path keyFile) throws IOException {
@@ -52,7 +94,7 @@ final class KeyRotateVerb extends KeyFileVerb {
                 .filter(node -> !expected.equals(node.get("fingerprint")))
                 .map(node -> Tables.text(node, "name"))
                 .toList();
-        if (!behind.isEmpty()) {
+        if (!behind.isEmpty() && (behind.size() < keys.getAsJsonArray("nodes").size() || !isLoadedAsSeal(key))) {
             throw new IOException("these nodes have not confirmed the key: " + String.join(", ", behind) + "; copy "
                     + keyFile + " to them, or use --force");
         }

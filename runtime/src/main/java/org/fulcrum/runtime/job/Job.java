@@ -1,0 +1,67 @@
+package org.fulcrum.runtime.job;
+
+import java.util.Objects;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.platform.Numbered;
+
+/**
+ * A job on its present home node. Records of moves store these fields in this order.
+ *
+ * @param id stays the same for the life of the job; consists of letters, digits and hyphens
+ * @param name name from {@code fulcrum run --name}, or empty
+ * @param user name of the owner
+ * @param startedMillis start of the first process, in milliseconds since 1970
+ * @param epoch 1 at the first home; each job move adds 1
+ * @param firstPid pid of the first process, as this node sees it
+ * @param firstStartTicks start of that process on this node, in clock ticks since boot
+ * @param keeperPid pid of the job's keeper on this node; 0 at the first home, and -1 if the job has ended in storage
+ * @param slurmId id of the Slurm job in whose control groups the job has started; empty for other jobs
+ */
+public record Job(
+        @Numbered(1) String id,
+        @Numbered(2) String name,
+        @Numbered(3) String command,
+        @Numbered(4) int uid,
+        @Numbered(5) String user,
+        @Numbered(6) long startedMillis,
+        @Numbered(7) long epoch,
+        @Numbered(8) int firstPid,
+        @Numbered(9) long firstStartTicks,
+        @Numbered(10) int keeperPid,
+        @Numbered(11) String slurmId) {
+    /** The prefix of a job that is named by its id in Slurm. */
+    public static final String SLURM_PREFIX = "slurm/";
+
+    /** Stands for the checkpoint directory wherever a node is expected. No node can have this name. */
+    public static final String STORAGE = MoveCost.STORAGE;
+
+    /** Entries of earlier runtimes lack the last field. */
+    public Job {
+        slurmId = Objects.requireNonNullElse(slurmId, "");
+    }
+
+    /** Returns whether the job has started in a job of Slurm. */
+    public boolean isOfSlurm() {
+        return !slurmId.isEmpty();
+    }
+
+    /** Returns the id for messages, such as {@code j-abc} or {@code j-abc (slurm/12)}. */
+    public String label() {
+        return isOfSlurm() ? id + " (" + SLURM_PREFIX + slurmId + ")" : id;
+    }
+
+    /** Returns this job as its next home sees it before the job has processes there. */
+    public Job atNextHome() {
+        return new Job(id, name, command, uid, user, startedMillis, epoch + 1, 0, 0, 0, slurmId);
+    }
+
+    /** Returns this job with its processes. */
+    public Job withPids(int pid, long startTicks, int keeper) {
+        return new Job(id, name, command, uid, user, startedMillis, epoch, pid, startTicks, keeper, slurmId);
+    }
+
+    /** Returns the name of the file that receives the output after {@code --nohup}. */
+    public String outputName() {
+        return "fulcrum-" + id + ".out";
+    }
+}

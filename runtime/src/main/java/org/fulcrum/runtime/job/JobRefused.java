@@ -1,0 +1,22 @@
+package org.fulcrum.runtime.job;
+
+import java.io.IOException;
+import java.util.Objects;
+import org.fulcrum.runtime.api.Reason;
+
+/** Ends the work on a job with a blocker that people and scripts get unchanged. */
+public final class JobRefused extends IOException {
+    private static final long serialVersionUID = 1L;
+    private final Obstacle kind;
+
+    /** Creates the refusal. */
+    public JobRefused(Obstacle kind, String text) {
+        super(text);
+        this.kind = kind;
+    }
+
+    /** Returns the blocker. */
+    public Reason reason() {
+        return kind.blocker(Objects.requireNonNull(getMessage()));
+    }
+}

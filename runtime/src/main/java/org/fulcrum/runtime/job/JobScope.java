@@ -1,0 +1,29 @@
+package org.fulcrum.runtime.job;
+
+import java.util.List;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.platform.JobUser;
+
+/**
+ * The facts about a job and its move that an inventory needs.
+ *
+ * @param model a process with the namespaces and restrictions that a job may have
+ * @param outputName name of the file that receives the output after {@code --nohup}
+ * @param relayPrefix start of the ids of new relays
+ * @param isFrozen whether all processes are frozen, so that a state may be taken out and put back
+ */
+public record JobScope(
+        int firstPid,
+        JobUser user,
+        int model,
+        List<String> scratchDirectories,
+        boolean nohup,
+        String outputName,
+        String relayPrefix,
+
+        boolean isFrozen) {
+    /** Returns whether a path is in a scratch directory. */
+    public boolean isScratch(String path) {
+        return scratchDirectories.stream().anyMatch(directory -> FileCalls.isIn(path, directory));
+    }
+}

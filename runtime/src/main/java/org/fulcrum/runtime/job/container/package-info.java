@@ -1,0 +1,5 @@
+/** Processes of a job with their own user and mount namespaces. */
+@NullMarked
+package org.fulcrum.runtime.job.container;
+
+import org.jspecify.annotations.NullMarked;

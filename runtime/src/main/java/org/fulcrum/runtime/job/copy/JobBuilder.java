@@ -1,0 +1,187 @@
+package org.fulcrum.runtime.job.copy;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.abi.VdsoImage;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.family.EarlyFamily;
+import org.fulcrum.runtime.job.family.EarlyProcesses;
+import org.fulcrum.runtime.job.family.FamilyPlan;
+import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.image.Entries;
+import org.fulcrum.runtime.job.image.ImageReader;
+import org.fulcrum.runtime.job.image.JobImage;
+import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.files.FileHashes;
+import org.fulcrum.runtime.linux.memory.Adoption;
+import org.fulcrum.runtime.linux.memory.StagedMemory;
+import org.fulcrum.runtime.platform.AreaPages;
+import org.fulcrum.runtime.platform.CapturedProcess;
+import org.fulcrum.runtime.platform.JobUser;
+import org.fulcrum.runtime.platform.PageRuns;
+import org.fulcrum.runtime.wire.ImageCodec;
+import org.jspecify.annotations.Nullable;
+
+/** Builds one job from its image, and leaves it frozen. The job ends if this object is closed before {@link #keep}. */
+public final class JobBuilder implements AutoCloseable {
+    private final Place place;
+    private final Job job;
+    private final JobUser user;
+    private final JobParticipant participant;
+    private final Map<Integer, StagedMemory> memories = new HashMap<>();
+    private @Nullable EarlyProcesses early;
+    private @Nullable NewFamily family;
+
+    /**
+     * Where the job is built.
+     *
+     * @param root an agent of root, from which the job descends
+     * @param scratchDirectories the directories of which a job may get private versions
+     * @param name unique on this node; becomes a part of the names of these versions
+     * @param copy receives the states with which the processes resume
+     */
+    public record Place(Agent root, FileHashes hashes, List<String> scratchDirectories, String name, FrozenCopy copy) {}
+
+    /** Follows the steps of the building. */
+    public interface Observer {
+        /** The keeper exists, and no other process of the image yet. */
+        default void keeperCreated(ProcessId keeper) {}
+
+        /**
+         * The job has a pipe for a relay. The arguments are descriptors of the runtime for its other end, and for the
+         * job's working directory.
+         */
+        default void relayCreated(Relay relay, int pipe, int directory) throws IOException {}
+
+        /** All files exist, and no process is complete yet. */
+        default void filesCreated() throws IOException {}
+    }
+
+    /** The new copy of the job. Its processes must take their locks before they resume. */
+    public record Built(ProcessId keeper, ProcessId first, List<FrozenCopy.Locks> locks) {}
+
+    /** Prepares the building. */
+    public JobBuilder(Place place, Job job, JobUser user, JobParticipant participant) {
+        this.place = place;
+        this.job = job;
+        this.user = user;
+        this.participant = participant;
+    }
+
+    /** Reads all entries of an image. */
+    public Built build(ImageReader reader, Staging staging, Observer observer) throws IOException {
+        early = staging.processes().orElse(null);
+        memories.putAll(staging.memories());
+        JobImage image = NumberedCodec.decode(JobImage.class, reader.readRecord(Entries.DESCRIPTION));
+        if (!place.scratchDirectories.containsAll(image.scratchDirectories())) {
+            throw new IOException(
+                    "this node has other scratch directories; give run.scratch the same value on all nodes");
+        }
+        if (early == null) {
+            early = new EarlyProcesses(
+                    place.root, new EarlyFamily(List.of()), image.time().clocks());
+        }
+        NewFamily processes = new NewFamily(early, image, user);
+        family = processes;
+        ProcessId keeper = ProcessId.of(processes.agent(FamilyPlan.KEEPER).localPid());
+        observer.keeperCreated(keeper);
+        processes.mount(place.name);
+        Map<Integer, JobImage.Fork> forks =
+                image.forks().stream().collect(Collectors.toMap(JobImage.Fork::pid, fork -> fork));
+        processes.createProcesses((pid, agent) -> {
+            if (forks.containsKey(pid)) {
+                readForkedPages(reader, forks.get(pid), agent);
+            }
+        });
+        ProcessId first = ProcessId.of(processes.agent(image.firstPid()).localPid());
+        try (NewFiles files = new NewFiles(processes, image, place.hashes)) {
+            files.create(reader, staging.files(), job.startedMillis());
+            processes.completeSessions();
+            for (Relay relay : image.relays()) {
+                observer.relayCreated(relay, files.createRelayPipe(relay), files.workingDirectory());
+            }
+            observer.filesCreated();
+            List<FrozenCopy.Locks> locks = readMembers(reader, image, processes, files);
+            files.seal();
+            participant.afterBuild(keeper.pid());
+            return new Built(keeper, first, locks);
+        }
+    }
+
+    private void readForkedPages(ImageReader reader, JobImage.Fork fork, Agent agent) throws IOException {
+        StagedMemory memory = memories.containsKey(fork.pid()) ? memories.get(fork.pid()) : EarlyProcesses.stage(agent);
+        memories.put(fork.pid(), memory);
+        fork.heirs().forEach(heir -> memories.put(heir, memory));
+        memory.arrange(new AreaPages(fork.areas(), PageRuns.decode(fork.pages())));
+        long unusedSize = reader.readContent(Entries.fork(fork.pid()), memory::write);
+        memory.passToChildren();
+    }
+
+    /** Completes one process while the next one gets its memory. Parents must be complete before their children. */
+    private List<FrozenCopy.Locks> readMembers(ImageReader reader, JobImage image, NewFamily processes, NewFiles files)
+            throws IOException {
+        List<FrozenCopy.Locks> locks = new ArrayList<>();
+        VdsoImage vdso = new VdsoImage(image.time().vdso());
+        try (MemberWorkers completion = new MemberWorkers(1)) {
+            for (JobImage.Member member : image.members()) {
+                CapturedProcess captured = participant.adapt(
+                        ImageCodec.capturedProcess(new FrameReader(reader.readRecord(Entries.process(member.pid())))));
+                NewMember process = new NewMember(processes, member, user, files, captured, vdso);
+                ProcessId id = ProcessId.of(process.localPid());
+                try {
+                    process.createMappings(adoption(member.pid(), captured));
+                    reader.readPages(Entries.pages(member.pid()), process);
+                    completion.awaitAll();
+                } catch (IOException | RuntimeException | Error e) {
+                    process.close();
+                    throw e;
+                }
+                completion.start(() -> {
+                    try (process) {
+                        place.copy
+                                .recordOf(id)
+                                .saveUndo(process.complete(image.time().rawLead()));
+                    }
+                });
+                if (!member.files().locks().isEmpty()) {
+                    locks.add(new FrozenCopy.Locks(id, member.files().locks()));
+                }
+            }
+            completion.awaitAll();
+        }
+        return locks;
+    }
+
+    private Adoption adoption(int pid, CapturedProcess captured) throws IOException {
+        StagedMemory memory = memories.get(pid);
+        if (memory == null && !captured.kept().areas().isEmpty()) {
+            throw new IOException("the image lists copied pages that have not arrived");
+        }
+        return memory == null ? Adoption.NONE : memory.adopt(captured);
+    }
+
+    /** Lets the job outlive the runtime. A descriptor of the runtime receives the job's status of wait(2), as text. */
+    public void keep(int statusFile) {
+        Objects.requireNonNull(family, "the job is not built").keep(statusFile);
+    }
+
+    @Override
+    public void close() {
+        memories.values().forEach(StagedMemory::close);
+        if (family != null) {
+            family.close();
+        }
+        if (early != null) {
+            early.close();
+        }
+    }
+}

@@ -1,0 +1,332 @@
+package org.fulcrum.runtime.job.copy;
+
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWPID;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUSER;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_PARENT;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_BIND;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NODEV;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_REMOUNT;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
+import static org.fulcrum.runtime.abi.ProcessFlags.P_PID;
+import static org.fulcrum.runtime.abi.ProcessFlags.WEXITED_ALL;
+import static org.fulcrum.runtime.abi.ProcessFlags.WNOWAIT;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIG_UNBLOCK;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.container.Container;
+import org.fulcrum.runtime.job.family.EarlyProcesses;
+import org.fulcrum.runtime.job.family.FamilyPlan;
+import org.fulcrum.runtime.job.family.Kinship;
+import org.fulcrum.runtime.job.family.MemberSettingsCalls;
+import org.fulcrum.runtime.job.family.NewSessions;
+import org.fulcrum.runtime.job.family.NextPids;
+import org.fulcrum.runtime.job.image.JobImage;
+import org.fulcrum.runtime.job.scratch.ScratchListing;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.linux.state.ThreadRebuild;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.platform.JobUser;
+import org.fulcrum.runtime.platform.ProcessImage;
+
+/** Creates an agent for each process of a job. All of them end if this object is closed before {@link #keep}. */
+public final class NewFamily implements AutoCloseable {
+
+    private static final int SIGNAL_BITS = 0x7f;
+    private static final String LAST_PID = "/proc/sys/kernel/ns_last_pid";
+
+    private final Agent keeper;
+    private final NewSessions sessions;
+    private final JobImage image;
+    private final JobUser user;
+    private final List<FamilyPlan.Birth> births;
+    private final Map<Integer, Agent> agents = new HashMap<>();
+    private final Map<Integer, Container> containersByPid = new HashMap<>();
+    private final Set<Integer> usedPids = new HashSet<>();
+    private final String lastPid = Integer.toString(NextPids.forNewJob());
+
+    /** Takes over the keeper and the agents that already exist. */
+    public NewFamily(EarlyProcesses early, JobImage image, JobUser user) throws IOException {
+        this.image = image;
+        sessions = early.sessions();
+        this.user = user;
+        births = FamilyPlan.of(image.family(), image.firstPid());
+        births.forEach(birth -> usedPids.add(birth.process().pid()));
+        image.members().forEach(member -> member.settings().threads().forEach(thread -> usedPids.add(thread.tid())));
+        image.containers()
+                .forEach(container ->
+                        container.members().forEach(member -> containersByPid.put(member.pid(), container)));
+        agents.putAll(early.keepFor(births));
+        keeper = agent(FamilyPlan.KEEPER);
+    }
+
+    /** Returns the directory of the node that a job sees as a scratch directory. Its parent belongs to the job too. */
+    public static String privateDirectory(String scratchDirectory, String moveId) {
+        return scratchDirectory + "/" + ScratchListing.PRIVATE_PREFIX + moveId + "/files";
+    }
+
+    /** Mounts the job's own /proc and scratch directories. Later mounts of the node also appear in the job. */
+    public void mount(String moveId) {
+        keeper.require("separating the job's mounts", Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
+        keeper.require("mounting /proc", Nr.MOUNT, "proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC);
+        for (String directory : image.scratchDirectories()) {
+            String files = privateDirectory(directory, moveId);
+            String action = "giving the job its own " + directory;
+            keeper.require(action, Nr.MKDIR, FileCalls.parent(files), 0700);
+            int outer = keeper.require(action, Nr.OPEN, FileCalls.parent(files), O_DIRECTORY | O_NOFOLLOW);
+            keeper.require(action, Nr.MKDIR, files, 0);
+            keeper.require(action, Nr.CHMOD, files, 01777);
+            keeper.require(action, Nr.MOUNT, files, directory, 0, MS_BIND);
+            keeper.require(
+                    action,
+                    Nr.MOUNT,
+                    0,
+                    directory,
+                    0,
+                    MS_REMOUNT | MS_BIND | MS_NOSUID | MS_NODEV | FileCalls.noExecFlag(keeper, directory));
+            keeper.require(action, Nr.FCHOWN, outer, user.uid(), user.gid()); // only now may the user change the path
+            keeper.call(Nr.CLOSE, outer);
+        }
+    }
+
+    /** Work on a process that has no children yet. */
+    interface BeforeChildren {
+        void prepare(int pid, Agent agent) throws IOException;
+    }
+
+    /**
+     * Returns births in the order of their creation. A container can only inherit a group whose number it does not see,
+     * so containers come last.
+     */
+    static List<FamilyPlan.Birth> inOrder(List<FamilyPlan.Birth> births, Set<Integer> inContainers) {
+        return births.stream()
+                .sorted(Comparator.comparing(
+                        birth -> inContainers.contains(birth.process().pid())))
+                .toList();
+    }
+
+    /** Creates the processes in their sessions and groups, and lets the zombies end. */
+    void createProcesses(BeforeChildren work) throws IOException {
+        List<FamilyPlan.Birth> ordered = inOrder(births, containersByPid.keySet());
+        int outside = ordered.size() - containersByPid.size();
+        create(ordered.subList(0, outside), work);
+        create(ordered.subList(outside, ordered.size()), work);
+        births.stream().map(FamilyPlan.Birth::process).filter(p -> !p.isAlive()).forEach(this::makeZombie);
+        // A container with its own pids continues to count where it was.
+        image.containers().stream()
+                .filter(NewFamily::hasOwnPids)
+                .forEach(container -> agent(container.members().getFirst().pid())
+                        .write(
+                                LAST_PID,
+                                Integer.toString(container.members().stream()
+                                        .mapToInt(Container.Member::innerPid)
+                                        .max()
+                                        .orElseThrow())));
+        keeper.write(LAST_PID, lastPid);
+    }
+
+    private void create(List<FamilyPlan.Birth> part, BeforeChildren work) throws IOException {
+        for (FamilyPlan.Birth birth : part) {
+            Kinship process = birth.process();
+            if (!agents.containsKey(process.pid())) {
+                agents.put(
+                        process.pid(),
+                        containerOf(process.pid())
+                                .map(container -> createIn(container, birth))
+                                .orElseGet(() -> EarlyProcesses.create(agent(birth.creator()), birth, this::sparePid)));
+                sessions.lead(agent(process.pid()), process);
+            }
+            work.prepare(process.pid(), agent(process.pid()));
+        }
+        List<Kinship> all = part.stream().map(FamilyPlan.Birth::process).toList();
+        Set<Integer> groups =
+                births.stream().map(birth -> birth.process().group()).collect(Collectors.toSet());
+        List<Kinship> followers =
+                all.stream().filter(p -> p.session() != p.pid()).toList();
+        followers.stream().filter(p -> groups.contains(p.pid())).forEach(p -> joinGroup(p, p.pid()));
+        followers.stream()
+                .filter(p -> p.group() != 0)
+                .sorted(Comparator.comparing(p -> groups.contains(p.pid()))) // a founder leaves its group last
+                .forEach(p -> joinGroup(p, p.group()));
+    }
+
+    private Optional<Container> containerOf(int pid) {
+        return Optional.ofNullable(containersByPid.get(pid));
+    }
+
+    private static boolean hasOwnPids(Container container) {
+        return container.members().getFirst().innerPid() == 1;
+    }
+
+    /** Returns the number by which a process knows another one; -1 if it does not see that process. */
+    private int seenBy(int viewer, int pid) {
+        return containerOf(viewer)
+                .filter(NewFamily::hasOwnPids)
+                .map(container -> container.innerPid(pid).orElse(-1))
+                .orElse(pid);
+    }
+
+    private void joinGroup(Kinship process, int group) {
+        Agent agent = agent(process.pid());
+        if (Kernel.call(Nr.GETPGID, agent.localPid()) != agent(group).localPid()) {
+            agent.require("joining process group " + group, Nr.SETPGID, 0, seenBy(process.pid(), group));
+        }
+    }
+
+    private Agent createIn(Container container, FamilyPlan.Birth birth) {
+        Kinship process = birth.process();
+        Agent parent = agent(process.parent());
+        if (process.pid() != container.members().getFirst().pid()) {
+            return forkAs(
+                    process.pid(),
+                    () -> parent.fork(
+                            0, hasOwnPids(container) ? seenBy(process.pid(), process.pid()) : 0, process.exitSignal()));
+        }
+        // The user must own the namespaces, but the parent is still root. So a sibling creates the process.
+        int siblingPid = sparePid();
+        Agent first;
+        try (Agent sibling = birth.isOrphan()
+                ? EarlyProcesses.createOrphan(agent(birth.creator()), siblingPid, sparePid())
+                : parent.fork(0, siblingPid, process.exitSignal())) {
+            if (process.group() != 0 && containerOf(process.group()).isEmpty()) {
+                sibling.require("joining process group " + process.group(), Nr.SETPGID, 0, process.group());
+            }
+            MemberSettingsCalls.prepare(sibling, image.member(process.pid()).settings());
+            sibling.become(user);
+            first = forkAs(
+                    process.pid(),
+                    () -> sibling.fork(
+                            CLONE_PARENT | CLONE_NEWUSER | CLONE_NEWNS | (hasOwnPids(container) ? CLONE_NEWPID : 0),
+                            0,
+                            0));
+        }
+        parent.require("waitid", Nr.WAITID, P_PID, siblingPid, 0, WEXITED_ALL);
+        String files = "/proc/" + process.pid();
+        keeper.write(files + "/setgroups", "deny");
+        keeper.write(files + "/uid_map", idMap(container.uid(), user.uid()));
+        keeper.write(files + "/gid_map", idMap(container.gid(), user.gid()));
+        return first;
+    }
+
+    private static String idMap(int inner, int outer) {
+        return Integer.toUnsignedString(inner) + " " + Integer.toUnsignedString(outer) + " 1";
+    }
+
+    /** A process of a container may not choose the pid that its child has in the job. */
+    private Agent forkAs(int pid, Supplier<Agent> fork) {
+        keeper.write(LAST_PID, Integer.toString(pid - 1));
+        Agent child = fork.get();
+        agents.put(pid, child);
+        keeper.require("creating process " + pid, Nr.KILL, pid, 0);
+        return child;
+    }
+
+    private void makeZombie(Kinship process) {
+        Agent zombie = agent(process.pid());
+        if (containerOf(process.pid()).isEmpty()) {
+            zombie.become(user);
+        }
+        int pid = seenBy(process.parent(), process.pid());
+        int signal = process.zombieStatus() & SIGNAL_BITS;
+        if (signal == 0) {
+            zombie.endBy(Nr.EXIT, process.zombieStatus() >> Byte.SIZE);
+        } else {
+            zombie.call(Nr.RT_SIGACTION, signal, struct(ProcessImage.SIGACTION_BYTES), 0, Long.BYTES);
+            zombie.call(Nr.RT_SIGPROCMASK, SIG_UNBLOCK, longs(Signals.bit(signal)), 0, Long.BYTES);
+            zombie.endBy(Nr.KILL, pid, signal);
+        }
+        agent(process.parent()).require("waitid", Nr.WAITID, P_PID, pid, 0, WEXITED_ALL | WNOWAIT);
+    }
+
+    private int sparePid() {
+        int pid = FamilyPlan.KEEPER + 1;
+        while (!usedPids.add(pid)) {
+            pid++;
+        }
+        return pid;
+    }
+
+    /** Starts an agent of the user, which sees the mounts of a process of the job. With 0, it sees the keeper's. */
+    public UserAgent startUserAgent(int modelPid) {
+        return new UserAgent(keeper.fork(0, sparePid(), SIGCHLD), user, modelPid);
+    }
+
+    NewSessions sessions() {
+        return sessions;
+    }
+
+    /** Gives the processes their relations to their terminals. Must follow the files. */
+    void completeSessions() {
+        births.stream()
+                .map(FamilyPlan.Birth::process)
+                .filter(Kinship::isAlive)
+                .forEach(process -> sessions.complete(agent(process.pid()), process));
+    }
+
+    /** Returns the agent for a process, with the rights of the user. */
+    Agent prepare(JobImage.Member member) {
+        Agent agent = agent(member.pid());
+        MemberSettingsCalls.prepare(agent, member.settings());
+        if (containerOf(member.pid()).isEmpty()) {
+            MemberSettingsCalls.become(agent, user);
+        }
+        return agent;
+    }
+
+    /** Creates a thread of a process. In a container without own pids, only the keeper may choose the thread's id. */
+    void createThread(int pid, TracedProcess process, int tid) {
+        if (containerOf(pid).map(NewFamily::hasOwnPids).orElse(true)) {
+            ThreadRebuild.create(process, List.of(tid));
+            return;
+        }
+        keeper.write(LAST_PID, Integer.toString(tid - 1));
+        ThreadRebuild.createWithNextId(process, tid);
+        keeper.write(LAST_PID, lastPid);
+    }
+
+    /** Returns the agent with a pid of the job. */
+    public Agent agent(int pid) {
+        return Objects.requireNonNull(agents.get(pid), "the image names an unknown process");
+    }
+
+    /** Lets the keeper and the parent of the first process outlive the runtime. One of them stores the job's status. */
+    public void keep(int statusFile) {
+        for (FamilyPlan.Birth birth : births) {
+            if (birth.process().pid() == image.firstPid() && birth.process().parent() != FamilyPlan.KEEPER) {
+                Agent parent = agent(birth.process().parent());
+                parent.become(user);
+                parent.keep(image.firstPid(), statusFile);
+            }
+        }
+        keeper.keep(image.firstPid(), statusFile);
+    }
+
+    @Override
+    public void close() {
+        agents.values().forEach(Agent::close);
+        sessions.close();
+    }
+}

@@ -1,0 +1,206 @@
+package org.fulcrum.runtime.job.examination;
+
+import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
+import static org.fulcrum.runtime.abi.OpenFlags.O_ACCMODE;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
+import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.holding.DirectoryListing;
+import org.fulcrum.runtime.job.holding.JobFile;
+import org.fulcrum.runtime.job.holding.MemberFiles;
+import org.fulcrum.runtime.job.holding.OpenFile;
+import org.fulcrum.runtime.job.holding.RegularFile;
+import org.fulcrum.runtime.job.holding.UsedFile;
+import org.fulcrum.runtime.job.holding.UsedFile.Use;
+import org.fulcrum.runtime.job.scratch.ScratchEntry;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Kernel;
+
+/** Finds the states in which a job would notice that a file is a copy, or could not open the file at its new home. */
+public final class CopyChecks {
+    /** The header of a database with a rollback journal. SQLite compares its inode number before each transaction. */
+    private static final Pattern SQLITE_WITH_JOURNAL = Pattern.compile("(?s)SQLite format 3\\x00..\\x01");
+
+    private static final int SQLITE_START_BYTES = 19;
+
+    /** Programs that compare inode numbers or times of change while they walk a tree. */
+    private static final Set<String> WALKERS = Set.of(
+            "find", "bfs", "tar", "gtar", "bsdtar", "cpio", "du", "rm", "cp", "mv", "chmod", "chown", "chgrp", "rsync",
+            "git");
+
+    /** Programs that do so only with an option, such as {@code -r}. */
+    private static final Set<String> OPTIONAL_WALKERS = Set.of("grep", "ls", "diff");
+
+    private final UserAgent agent;
+    private final JobInventory inventory;
+    private final List<JobFile> sources;
+
+    /** Takes the source of each of the inventory's files. */
+    public CopyChecks(UserAgent agent, JobInventory inventory, List<JobFile> sources) {
+        this.agent = agent;
+        this.inventory = inventory;
+        this.sources = sources;
+    }
+
+    /** Adds the findings to the inventory. */
+    public void check(List<ScratchEntry> scratch) {
+        inventory.files().forEach(this::checkFile);
+        for (OpenFile open : inventory.openFiles()) {
+            if (open.content() instanceof DirectoryListing listing) {
+                checkListing(inventory.files().get(listing.file()), listing.offset());
+            } else if (open.content() instanceof RegularFile regular) {
+                checkAccess(inventory.files().get(regular.file()), open.flags());
+            }
+        }
+        inventory.filesByPid().forEach(this::checkWalker);
+        scratch.stream()
+                .filter(entry -> entry.path().endsWith("/.git/index"))
+                .findFirst()
+                .ifPresent(
+                        index -> inventory
+                                .findings()
+                                .warn(
+                                        Obstacle.SCRATCH,
+                                        0,
+                                        "the files of the repository "
+                                                + FileCalls.parent(FileCalls.parent(index.path()))
+                                                + " get new inode numbers, so git may report them as changed until `git status` has run; keep the repository on shared storage"));
+    }
+
+    private void checkFile(UsedFile file) {
+        JobFile source = sources.get(file.index());
+        if (source instanceof JobFile.Local
+                && file.has(Use.OPEN)
+                && file.has(Use.WRITTEN)
+                && !file.isDeleted()
+                && isSqlite(file)) {
+            block(
+                    file,
+                    " is an open database of SQLite, which refuses to write to a copy; keep it on shared storage, or use journal_mode=WAL");
+        }
+        if (source.isCopied() && !isOwn(file) && !isReadable(file)) {
+            block(file, " must be copied, but the job's user may not read it; wait until the job has closed it");
+        }
+    }
+
+    private boolean isOwn(UsedFile file) {
+        return agent.owns(file.status());
+    }
+
+    private boolean isReadable(UsedFile file) {
+        try (DescriptorPool pool = new DescriptorPool()) {
+            return pool.add(agent.tryReopen(file.fd(), O_RDONLY)) >= 0
+                    || Kernel.call(Nr.PREAD64, file.fd(), 0, 0, 0) == 0;
+        }
+    }
+
+    private boolean isSqlite(UsedFile file) {
+        if (file.status().type() != S_IFREG || !inventory.scope().isScratch(file.path())) {
+            return false;
+        }
+        try (DescriptorPool pool = new DescriptorPool()) {
+            ByteBuffer start = struct(SQLITE_START_BYTES);
+            RUNTIME.call(Nr.READ, pool.add(agent.tryReopen(file.fd(), O_RDONLY)), start, SQLITE_START_BYTES);
+            return SQLITE_WITH_JOURNAL
+                    .matcher(new String(head(start, SQLITE_START_BYTES), StandardCharsets.ISO_8859_1))
+                    .matches();
+        }
+    }
+
+    /** The owner of a file can give the permission back for a moment. Other users cannot. */
+    private void checkAccess(UsedFile file, int flags) {
+        int access = switch (flags & O_ACCMODE) {
+            case O_RDONLY -> R_OK;
+            case O_WRONLY -> W_OK;
+            default -> R_OK | W_OK;
+        };
+        if (sources.get(file.index()) instanceof JobFile.Shared(String path)
+                && (flags & O_PATH) == 0
+                && agent.call(Nr.ACCESS, path, isOwn(file) ? 0 : access) == -Errno.EACCES) {
+            block(file, " is open, but the job's user may not open it again; wait until the job has closed it");
+        }
+    }
+
+    private void block(UsedFile file, String cause) {
+        inventory.findings().block(Obstacle.LOCAL_FILE, file.pid(), file.path() + cause);
+    }
+
+    /** A copy of a directory lists its entries in another order. So only the end of a listing can be restored. */
+    private void checkListing(UsedFile directory, long offset) {
+        if (sources.get(directory.index()) instanceof JobFile.Shared) {
+            return;
+        }
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int fd = pool.add(agent.tryReopen(directory.fd(), O_DIRECTORY));
+            if (Kernel.call(Nr.LSEEK, fd, offset, SEEK_SET) < 0 || FileCalls.hasNextEntry(fd)) {
+                postpone(directory.pid(), "it is in the middle of a listing of " + directory.path());
+            }
+        }
+    }
+
+    /** Between two files, such a program has nothing open. So its arguments and its working directory count too. */
+    private void checkWalker(int pid, MemberFiles files) {
+        String program = ProcFs.text(pid, "comm").orElse("").strip();
+        boolean walks = WALKERS.contains(program)
+                ? openCopies(files).findAny().isPresent()
+                        || inventory
+                                .scope()
+                                .isScratch(
+                                        inventory.files().get(files.directory()).path())
+                        || Stream.of(ProcFs.text(pid, "cmdline").orElse("").split("[\0=]"))
+                                .anyMatch(inventory.scope()::isScratch)
+                : OPTIONAL_WALKERS.contains(program)
+                        && openCopies(files).anyMatch(file -> file.status().type() == S_IFDIR);
+        if (walks) {
+            postpone(pid, "it walks through local files, and would notice that their copies have other inode numbers");
+        }
+    }
+
+    private Stream<UsedFile> openCopies(MemberFiles files) {
+        return files.descriptors().stream()
+                .filter(descriptor -> descriptor.number() > 2)
+                .flatMap(descriptor -> switch (inventory
+                        .openFiles()
+                        .get(descriptor.openFile())
+                        .content()) {
+                    case RegularFile regular -> Stream.of(regular.file());
+                    case DirectoryListing listing -> Stream.of(listing.file());
+                    default -> Stream.<Integer>empty();
+                })
+                .filter(index -> !(sources.get(index) instanceof JobFile.Shared))
+                .map(inventory.files()::get)
+                .filter(file -> file.status().type() != S_IFCHR);
+    }
+
+    /** Most such states pass quickly, so a move tries another freeze. Before the freeze, a lasting one is a refusal. */
+    private void postpone(int pid, String cause) {
+        inventory
+                .findings()
+                .block(
+                        inventory.scope().isFrozen() ? Obstacle.BUSY : Obstacle.SCRATCH,
+                        pid,
+                        cause + "; wait until it has finished that");
+    }
+}

@@ -1,0 +1,55 @@
+package org.fulcrum.runtime.job.examination;
+
+import java.util.List;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.holding.JobFile;
+import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.ipc.SystemVObjects;
+import org.fulcrum.runtime.job.scratch.ScratchEntry;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+
+/**
+ * The result of one examination of a job. Must be closed soon.
+ *
+ * @param files the source of each of the inventory's files
+ * @param relays the relays that the job has from earlier moves
+ */
+public record Examination(
+        JobInventory inventory,
+        List<ScratchEntry> scratch,
+        List<JobFile> files,
+        List<ContainerFiles> containers,
+        SystemVObjects systemV,
+        List<Relay> relays)
+        implements AutoCloseable {
+    /** Returns the blockers and warnings. */
+    public List<Reason> reasons() {
+        return inventory.findings().reasons();
+    }
+
+    /** Returns the size of the files that must be copied, or of those among them that are memory. */
+    public long fileBytes(boolean onlyMemory) {
+        return systemV.usedBytes()
+                + containers.stream()
+                        .flatMap(container -> container.entries().stream())
+                        .mapToLong(ScratchEntry::usedBytes)
+                        .sum()
+                + scratch.stream()
+                        .filter(entry ->
+                                entry.hasContent() && (!onlyMemory || FileCalls.isIn(entry.path(), "/dev/shm")))
+                        .mapToLong(ScratchEntry::usedBytes)
+                        .sum()
+                + inventory.files().stream()
+                        .filter(file -> onlyMemory
+                                ? files.get(file.index()) instanceof JobFile.Memory
+                                : files.get(file.index()).isCopied())
+                        .mapToLong(file -> file.status().usedBytes())
+                        .sum();
+    }
+
+    @Override
+    public void close() {
+        containers.forEach(ContainerFiles::close);
+        inventory.close();
+    }
+}

@@ -1,0 +1,174 @@
+package org.fulcrum.runtime.job.examination;
+
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.JobScope;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.container.Containers;
+import org.fulcrum.runtime.job.family.MemberChecks;
+import org.fulcrum.runtime.job.family.NodeTies;
+import org.fulcrum.runtime.job.holding.JobFile;
+import org.fulcrum.runtime.job.holding.JobRelays;
+import org.fulcrum.runtime.job.ipc.SystemVObjects;
+import org.fulcrum.runtime.job.scratch.ScratchClaims;
+import org.fulcrum.runtime.job.scratch.ScratchListing;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.files.FileHashes;
+import org.fulcrum.runtime.linux.sys.JobUnits;
+import org.fulcrum.runtime.platform.JobUser;
+
+/** Examines one job for one destination, as often as needed. Any access to a file may wait for its server. */
+public final class JobExaminer implements AutoCloseable {
+    /** Files have coarse times, and a caller creates the job's output and script just before the job. */
+    private static final long START_TOLERANCE_MILLIS = 2_000;
+
+    private final Node node;
+    private final Job job;
+    private final JobParticipant participant;
+    private final boolean nohup;
+    private final FileTarget target;
+    private final Agent root;
+    private final UserAgent agent;
+    private final FileSources sources;
+    private final JobScratch scratch;
+
+    /**
+     * What the job's node knows.
+     *
+     * @param neighbours returns the other jobs of the user, with their scratch files
+     */
+    public record Node(
+            Agent.Programs programs,
+            FileHashes hashes,
+            List<String> scratchDirectories,
+            Supplier<List<ScratchClaims.Claimant>> neighbours,
+            Supplier<JobRelays> relays) {}
+
+    /** Starts the agents. With {@code nohup}, the job loses the streams of its caller. */
+    public JobExaminer(Node node, Job job, JobParticipant participant, boolean nohup, FileTarget target)
+            throws IOException {
+        this.node = node;
+        this.job = job;
+        this.participant = participant;
+        this.nohup = nohup;
+        this.target = target;
+        JobUser user = MemberChecks.userOf(job.firstPid());
+        if (user.uid() != job.uid()) {
+            throw new IOException("its first process now belongs to another user");
+        }
+        root = Agent.start(node.programs());
+        try {
+            agent = new UserAgent(root.fork(0, 0, SIGCHLD), user, job.keeperPid());
+        } catch (RuntimeException e) {
+            root.close();
+            throw e;
+        }
+        sources = new FileSources(agent, node.hashes(), target);
+        scratch = new JobScratch(job, agent, node.neighbours());
+    }
+
+    /** Returns an agent of root. */
+    public Agent root() {
+        return root;
+    }
+
+    /** Returns an agent with the rights and the mounts of the job. */
+    public UserAgent agent() {
+        return agent;
+    }
+
+    /**
+     * Examines the job. The result is exact only if the job is frozen.
+     *
+     * @param waitsForHashes whether both sides get 10 s to compute the hashes of files
+     */
+    public Examination examine(Set<Integer> members, boolean waitsForHashes, boolean isFrozen) throws IOException {
+        JobRelays relays = node.relays().get();
+        JobScope scope = new JobScope(
+                job.firstPid(),
+                agent.user(),
+                job.keeperPid() == 0 ? JobUnits.parent() : job.keeperPid(),
+                sources.scratchDirectories(node.scratchDirectories()),
+                nohup,
+                job.outputName(),
+                job.id() + "-" + job.epoch() + "-",
+                isFrozen);
+        JobInventory inventory = JobInventory.of(members, scope, relays, root);
+        List<ContainerFiles> containers = new ArrayList<>();
+        try {
+            for (Containers.Found found : inventory.containers()) {
+                NodeTies.checkNamespaceLimit(root, agent.user(), found.firstPid(), inventory.findings());
+                containers.add(new ContainerFiles(root, agent.user(), found));
+                containers.getLast().list();
+            }
+            if (!participant.keepsLimits()) {
+                NodeTies.checkControlGroups(root, members, inventory.findings());
+            }
+            long sinceMillis = job.keeperPid() == 0 ? job.startedMillis() - START_TOLERANCE_MILLIS : 0;
+            SystemVObjects systemV =
+                    new SystemVObjects(agent, members, inventory.attachments(), sinceMillis, inventory.findings());
+            ScratchListing listing = scratch.list(inventory, sinceMillis);
+            sources.avoidWatched(inventory);
+            sources.checkTemporaryDirectories(members, inventory);
+            sources.compare(inventory, waitsForHashes);
+            List<JobFile> files = inventory.files().stream()
+                    .map(file -> containers.stream().anyMatch(container -> container.owns(file))
+                            ? new JobFile.InContainer()
+                            : sources.sourceOf(file, inventory, listing))
+                    .toList();
+            new CopyChecks(agent, inventory, files).check(listing.entries());
+            if (!isFrozen) {
+                target.roomIn(scope.scratchDirectories())
+                        .ifPresent(rooms -> JobScratch.checkRoom(rooms, inventory, listing.entries(), files));
+            }
+            if (target.isStorage()
+                    && !(inventory.callerStreams().isEmpty() && relays.relays().isEmpty())) {
+                inventory
+                        .findings()
+                        .block(
+                                Obstacle.STREAM,
+                                0,
+                                "the job uses a terminal, pipe or local file of its caller, which a stored job cannot keep; use --nohup");
+            }
+            return new Examination(inventory, listing.entries(), files, containers, systemV, relays.relays());
+        } catch (IOException | RuntimeException e) {
+            containers.forEach(ContainerFiles::close);
+            inventory.close();
+            throw e;
+        }
+    }
+
+    /** Adds the warnings that are too expensive for the pause. */
+    public void checkIdentity(Examination found) throws IOException {
+        JobInventory inventory = found.inventory();
+        HostNames hostNames = HostNames.ofNode();
+        hostNames.check(inventory);
+        new PidFiles(
+                        agent,
+                        inventory,
+                        hostNames,
+                        job.startedMillis() - START_TOLERANCE_MILLIS,
+                        !participant.standsInForJob())
+                .check(found.scratch());
+        IdentityChecks.checkKeys(agent, inventory.findings());
+    }
+
+    /** Returns those scratch entries that the job has named. */
+    public List<String> namedPaths(Examination found) {
+        return scratch.namedPaths(found.scratch());
+    }
+
+    @Override
+    public void close() {
+        agent.close();
+        root.close();
+    }
+}

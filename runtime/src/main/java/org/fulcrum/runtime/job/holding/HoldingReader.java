@@ -1,0 +1,231 @@
+package org.fulcrum.runtime.job.holding;
+
+import static org.fulcrum.runtime.abi.OpenFlags.O_ASYNC;
+import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_ESTABLISHED;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_LISTEN;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFSOCK;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.job.JobFindings;
+import org.fulcrum.runtime.job.JobScope;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+
+/** Finds the kind of each open file of one job, and gives the kinds what they need to know about the whole job. */
+public final class HoldingReader {
+    private final JobScope scope;
+    private final List<Description> descriptions;
+    private final Map<Integer, Integer> pidsInJob;
+    private final Outsiders outsiders;
+    private final UsedFiles files;
+    private final JobFindings findings;
+    private final CallerStreams streams;
+    private final Map<String, List<Description>> descriptionsByFile;
+    private final Map<Integer, Description> masters;
+    private final Set<String> socketKeys;
+    private final Set<Description> readOnce = new HashSet<>();
+    private final Map<Integer, List<MemberFiles.Watch>> watchesByPid = new HashMap<>();
+    private final Map<Integer, List<FileLock>> locksByPid = new HashMap<>();
+    private final Map<Long, Boolean> isFuseByDevice = new HashMap<>();
+    private boolean watchesReads;
+
+    /** Prepares the reading. {@code pidsInJob} has the pids that the job sees, by those of this node. */
+    public HoldingReader(
+            JobScope scope,
+            List<Description> descriptions,
+            Map<Integer, Integer> pidsInJob,
+            Outsiders outsiders,
+            UsedFiles files,
+            JobFindings findings) {
+        this.scope = scope;
+        this.descriptions = descriptions;
+        this.pidsInJob = pidsInJob;
+        this.outsiders = outsiders;
+        this.files = files;
+        this.findings = findings;
+        streams = new CallerStreams(scope, findings);
+        descriptionsByFile = descriptions.stream()
+                .collect(Collectors.groupingBy(file -> file.status().key()));
+        masters = descriptions.stream()
+                .filter(TerminalEnd::opensMaster)
+                .collect(Collectors.toMap(TerminalEnd::deviceOf, master -> master, (first, _) -> first));
+        socketKeys = descriptions.stream()
+                .filter(socket -> socket.status().type() == S_IFSOCK)
+                .map(socket -> SocketKind.isTcp(socket.fd())
+                        ? SocketState.ofTcp(socket.fd()).key()
+                        : Long.toString(socket.status().inode()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the state of each description, or adds a finding for it. {@code root} is an agent of root. */
+    public List<OpenFile> readAll(JobRelays relays, Agent root) {
+        if (scope.isFrozen()) {
+            TcpBacklog.deliver(descriptions, this::hasSocket, root);
+        }
+        return descriptions.stream().map(file -> read(file, relays)).toList();
+    }
+
+    private OpenFile read(Description file, JobRelays relays) {
+        try {
+            Holding relayed = relays.contentByPipe().get(file.status().key());
+            return new OpenFile(file.flags(), relayed != null ? relayed : content(file));
+        } catch (Unmovable e) {
+            String text = "descriptor " + file.first().number() + " (" + file.link() + ") " + e.getMessage();
+            if (e.kind() == Obstacle.OUTSIDER && CallerStreams.mayBeStream(file)) {
+                return streams.replace(file, text);
+            }
+            findings.block(
+                    e.kind(),
+                    file.first().pid(),
+                    text + (e.kind() == Obstacle.BUSY ? "; try again" : "; wait until the job has closed it"));
+            return new OpenFile(file.flags(), new FreedStream());
+        }
+    }
+
+    private Holding content(Description file) throws Unmovable {
+        if ((file.flags() & O_ASYNC) != 0) {
+            throw new Unmovable(Obstacle.DESCRIPTOR, "sends signals (O_ASYNC)");
+        }
+        if (file.link().startsWith("anon_inode:")) {
+            return withoutFile(file);
+        }
+        return switch (file.status().type()) {
+            case S_IFREG, S_IFDIR -> ProcessFile.matches(file) ? ProcessFile.read(file) : RegularFile.read(file, this);
+            case S_IFIFO -> PipeEnd.read(file, this);
+            case S_IFSOCK -> socket(file);
+            default -> TerminalEnd.isTerminal(file) ? TerminalEnd.read(file, this) : RegularFile.readDevice(file, this);
+        };
+    }
+
+    private Holding withoutFile(Description file) throws Unmovable {
+        if (outsiders.shares(file)) {
+            throw Unmovable.shared();
+        }
+        return switch (file.link()) {
+            case "anon_inode:[eventfd]" -> EventCounter.read(file, this);
+            case "anon_inode:[signalfd]" -> SignalReader.read(file);
+            case "anon_inode:[timerfd]" -> TimerReader.read(file);
+            case "anon_inode:[eventpoll]" -> EventPoll.read(file, this);
+            case "anon_inode:[pidfd]" -> PidDescriptor.read(file, this);
+            case "anon_inode:inotify" -> FileWatcher.read(file, this);
+            default -> throw new Unmovable(Obstacle.DESCRIPTOR, "cannot be created on another node");
+        };
+    }
+
+    private Holding socket(Description socket) throws Unmovable {
+        if (outsiders.shares(socket)) {
+            throw Unmovable.shared();
+        }
+        if (Descriptors.option(socket.fd(), SO_DOMAIN) == AF_UNIX) {
+            SocketState state = SocketState.ofUnix(socket.status().inode());
+            if (socket.first().info("scm_fds", 10) > 0) {
+                throw new Unmovable(Obstacle.BUSY, "has unread descriptors");
+            }
+            return state.state() != TCP_ESTABLISHED && state.peer().isEmpty()
+                    ? UnconnectedSocket.readUnix(socket, state, this)
+                    : SocketEnd.readUnix(socket, state, this);
+        }
+        if (SocketKind.isTcp(socket.fd())) {
+            SocketState state = SocketState.ofTcp(socket.fd());
+            boolean isUnused = state.state() == TCP_CLOSE && (FileCalls.events(socket.fd()) & POLLIN) == 0;
+            return isUnused || state.state() == TCP_LISTEN
+                    ? UnconnectedSocket.readPort(socket, state, this)
+                    : SocketEnd.readTcp(socket, state, this);
+        }
+        if (SocketKind.isUdp(socket.fd())) {
+            return UnconnectedSocket.readUdp(socket, this);
+        }
+        throw new Unmovable(Obstacle.DESCRIPTOR, "is no socket of Unix, TCP or UDP");
+    }
+
+    /** Returns the entries that a process must add to its epoll instances. */
+    public List<MemberFiles.Watch> watchesOf(int pid) {
+        return watchesByPid.computeIfAbsent(pid, _ -> new ArrayList<>());
+    }
+
+    /** Returns the locks that a process must take. */
+    public List<FileLock> locksOf(int pid) {
+        return locksByPid.computeIfAbsent(pid, _ -> new ArrayList<>());
+    }
+
+    /** Returns the streams that the job shares with its caller. */
+    public CallerStreams streams() {
+        return streams;
+    }
+
+    /** Returns whether the job has the master of a terminal with this device number. */
+    public boolean hasTerminal(int device) {
+        return masters.containsKey(device);
+    }
+
+    /** Returns whether the job would notice if somebody read its files. */
+    public boolean watchesReads() {
+        return watchesReads;
+    }
+
+    void noteWatchOfReads() {
+        watchesReads = true;
+    }
+
+    JobScope scope() {
+        return scope;
+    }
+
+    List<Description> descriptions() {
+        return descriptions;
+    }
+
+    List<Description> descriptionsOf(FileStatus file) {
+        return descriptionsByFile.getOrDefault(file.key(), List.of());
+    }
+
+    Map<Integer, Integer> pidsInJob() {
+        return pidsInJob;
+    }
+
+    Outsiders outsiders() {
+        return outsiders;
+    }
+
+    UsedFiles files() {
+        return files;
+    }
+
+    JobFindings findings() {
+        return findings;
+    }
+
+    /** Returns the masters of terminals, by their device numbers. */
+    Map<Integer, Description> masters() {
+        return masters;
+    }
+
+    boolean hasSocket(String key) {
+        return socketKeys.contains(key);
+    }
+
+    /** Returns true only at the first call for a description. */
+    boolean readsFirst(Description file) {
+        return readOnce.add(file);
+    }
+
+    boolean isOnFuse(Description file) {
+        return isFuseByDevice.computeIfAbsent(file.status().device(), _ -> FileCalls.isOnFuse(file.fd()));
+    }
+}

@@ -1,0 +1,172 @@
+package org.fulcrum.runtime.job.holding;
+
+import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
+import static org.fulcrum.runtime.abi.SocketFlags.NETLINK_SOCK_DIAG;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DIAG_BY_FAMILY;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE_WAIT;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_ESTABLISHED;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_FIN_WAIT2;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_INFO;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_SYN_RECV;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.SystemCalls;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+
+/**
+ * The state of a socket of this runtime's network namespace.
+ *
+ * @param state a state of TCP; Unix sockets use them too
+ * @param key names this end
+ * @param peer key of the other end; empty if that end is closed or not accepted yet
+ * @param shutdown 1 if reading is shut down, plus 2 if writing is
+ * @param waiting for a listener, the number of connections that are not accepted yet
+ * @param file for a Unix socket with a path, its {@link FileStatus#socketKey}; else empty
+ */
+record SocketState(int state, String key, String peer, int shutdown, int waiting, int backlog, String file) {
+    private static final int ANSWER_BYTES = 256;
+    private static final int SHOW_FILE_PEER_AND_QUEUES = 0x2 | 0x4 | 0x10;
+    private static final int REQUEST_BYTES = 40;
+    private static final int FIRST_ATTRIBUTE = 32;
+    private static final int FILE = 1;
+    private static final int PEER = 2;
+    private static final int QUEUES = 4;
+    private static final int SHUTDOWN = 6;
+    private static final int WRITING = 2;
+
+    /** Asks the kernel about a Unix socket (sock_diag(7)). */
+    static SocketState ofUnix(long inode) throws Unmovable {
+        ByteBuffer answer = struct(ANSWER_BYTES);
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int link = pool.add(
+                    RUNTIME.require("sock_diag", Nr.SOCKET, AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
+            ByteBuffer request = ints(
+                    REQUEST_BYTES,
+                    SOCK_DIAG_BY_FAMILY | 1 << 16,
+                    0,
+                    0,
+                    AF_UNIX,
+                    -1,
+                    (int) inode,
+                    SHOW_FILE_PEER_AND_QUEUES,
+                    -1,
+                    -1);
+            RUNTIME.require("sock_diag", Nr.WRITE, link, request, REQUEST_BYTES);
+            RUNTIME.require("sock_diag", Nr.READ, link, answer, ANSWER_BYTES);
+        }
+        if (answer.getShort(4) != SOCK_DIAG_BY_FAMILY) {
+            throw new Unmovable(
+                    Obstacle.OUTSIDER, "belongs to another network namespace, or the kernel lacks unix_diag");
+        }
+        Map<Integer, Integer> places = new HashMap<>();
+        for (int at = FIRST_ATTRIBUTE; at < answer.getInt(0); at += (answer.getChar(at) + 3) & ~3) {
+            places.put((int) answer.getChar(at + 2), at + 4);
+        }
+        int zeros = ANSWER_BYTES - Long.BYTES;
+        int peer = answer.getInt(places.getOrDefault(PEER, zeros));
+        int queues = places.getOrDefault(QUEUES, zeros);
+        int file = places.getOrDefault(FILE, zeros);
+        return new SocketState(
+                answer.get(18),
+                Long.toString(inode),
+                peer == 0 ? "" : Integer.toUnsignedString(peer),
+                answer.get(places.getOrDefault(SHUTDOWN, zeros)),
+                answer.getInt(queues),
+                answer.getInt(queues + 4),
+                places.containsKey(FILE) ? answer.getInt(file + 4) + ":" + answer.getInt(file) : "");
+    }
+
+    static SocketState ofTcp(int fd) {
+        ByteBuffer info = struct(ANSWER_BYTES);
+        RUNTIME.require("TCP_INFO", Nr.GETSOCKOPT, fd, IPPROTO_TCP, TCP_INFO, info, ints(ANSWER_BYTES));
+        String own = endpoint(address(fd, Nr.GETSOCKNAME));
+        String other = endpoint(address(fd, Nr.GETPEERNAME));
+        int state = info.get(0);
+        return new SocketState(
+                state,
+                own + " to " + other,
+                other + " to " + own,
+                state == TCP_FIN_WAIT2 ? WRITING : 0,
+                info.getInt(24),
+                info.getInt(28),
+                "");
+    }
+
+    /**
+     * Returns how many bytes the other end of a connection on the loopback interface has not sent yet, if its last
+     * process has closed it. The kernel keeps such an end until it has sent them.
+     */
+    static OptionalInt unsentOfClosedPeer(int fd) {
+        byte[] peer = address(fd, Nr.GETPEERNAME);
+        if (peer.length == 0 || !host(peer).isLoopbackAddress()) {
+            return OptionalInt.empty();
+        }
+        String ports = "\\w+:%04X \\w+:%04X".formatted(port(peer), port(address(fd, Nr.GETSOCKNAME)));
+        // The fields: state, unsent bytes, four others, and the inode.
+        Matcher row = Pattern.compile(ports + " (\\w+) (\\w+):(?:\\S+ +){5}(\\d+)")
+                .matcher(KernelFiles.read(Path.of("/proc/self/net/tcp"))
+                        + KernelFiles.read(Path.of("/proc/self/net/tcp6")));
+        if (!row.find()) {
+            return ofTcp(fd).state == TCP_CLOSE_WAIT ? OptionalInt.of(0) : OptionalInt.empty();
+        }
+        boolean isNotAccepted =
+                List.of(TCP_ESTABLISHED, TCP_SYN_RECV, TCP_CLOSE_WAIT).contains(Integer.parseInt(row.group(1), 16));
+        return row.group(3).equals("0") && !isNotAccepted
+                ? OptionalInt.of(Integer.parseInt(row.group(2), 16))
+                : OptionalInt.empty();
+    }
+
+    private static int port(byte[] address) {
+        return ByteBuffer.wrap(address).getChar(2);
+    }
+
+    /** Returns the struct sockaddr of getsockname(2) or getpeername(2); empty if there is none. */
+    static byte[] address(int fd, int nr) {
+        ByteBuffer address = struct(ANSWER_BYTES);
+        ByteBuffer length = ints(ANSWER_BYTES);
+        boolean exists = RUNTIME.call(nr, fd, address, length) == 0
+                && (address.getShort(0) == AF_UNIX ? length.getInt(0) > Short.BYTES : address.getShort(2) != 0);
+        return head(address, exists ? length.getInt(0) : 0);
+    }
+
+    /** Returns the path in the address of a Unix socket; empty for an abstract address. */
+    static String path(int fd, int nr) {
+        return SystemCalls.text(ByteBuffer.wrap(address(fd, nr)), Short.BYTES);
+    }
+
+    /** Returns the host of an address of IPv4 or IPv6. */
+    static InetAddress host(byte[] address) {
+        try {
+            return InetAddress.getByAddress(
+                    address[0] == AF_INET ? Arrays.copyOfRange(address, 4, 8) : Arrays.copyOfRange(address, 8, 24));
+        } catch (UnknownHostException wrongLength) {
+            throw new IllegalArgumentException(wrongLength);
+        }
+    }
+
+    private static String endpoint(byte[] address) {
+        return address.length == 0 ? "" : host(address).getHostAddress() + ":" + port(address);
+    }
+}

@@ -1,0 +1,90 @@
+package org.fulcrum.runtime.job.image;
+
+import java.util.List;
+import org.fulcrum.runtime.job.container.Container;
+import org.fulcrum.runtime.job.family.Kinship;
+import org.fulcrum.runtime.job.family.MemberSettings;
+import org.fulcrum.runtime.job.holding.JobFile;
+import org.fulcrum.runtime.job.holding.MemberFiles;
+import org.fulcrum.runtime.job.holding.OpenFile;
+import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.ipc.IpcObject;
+import org.fulcrum.runtime.job.scratch.ScratchEntry;
+import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.platform.MemoryArea;
+import org.fulcrum.runtime.platform.Numbered;
+
+/**
+ * The description of a frozen job, and the first entry of its image. The contents of its files and the states of its
+ * processes are further entries; {@link Entries} has their names and their order.
+ *
+ * @param firstPid pid of the first process, as the job sees it
+ * @param family all processes, including zombies
+ * @param members the living processes, in the order of their entries
+ * @param scratchDirectories directories of which the job gets private versions
+ * @param scratch the entries of these directories, parents first
+ * @param outputName file in the working directory for the output of {@code FreedStream}s
+ * @param forks in the order of their entries
+ */
+public record JobImage(
+        @Numbered(1) int firstPid,
+        @Numbered(2) List<Kinship> family,
+        @Numbered(3) List<Member> members,
+        @Numbered(4) List<JobFile> files,
+        @Numbered(5) List<OpenFile> openFiles,
+        @Numbered(6) List<String> scratchDirectories,
+        @Numbered(7) List<ScratchEntry> scratch,
+        @Numbered(8) List<Container> containers,
+        @Numbered(9) List<IpcObject> systemV,
+        @Numbered(10) List<Relay> relays,
+        @Numbered(11) String outputName,
+        @Numbered(12) Time time,
+        @Numbered(13) List<Fork> forks) {
+    /** A living process. */
+    public record Member(
+            @Numbered(1) int pid,
+            @Numbered(2) MemberSettings settings,
+            @Numbered(3) MemberFiles files) {}
+
+    /**
+     * The clocks of the job when the image was written, in nanoseconds.
+     *
+     * @param rawLead see {@link Clocks#rawLeadNanos}
+     * @param vdso the code with which the kernel of the old home lets programs read clocks
+     */
+    public record Time(
+            @Numbered(1) long monotonic,
+            @Numbered(2) long boot,
+            @Numbered(3) long rawLead,
+            @Numbered(4) byte[] vdso) {
+        /** Returns the values from which the clocks continue. */
+        public Clocks.Reading clocks() {
+            return new Clocks.Reading(monotonic, boot);
+        }
+    }
+
+    /**
+     * Pages that a process gets before it has children, so that all of them share these pages.
+     *
+     * @param heirs the descendants that use some of the pages
+     * @param pages an encoded {@code PageRuns} in the areas; some may have arrived before the image
+     */
+    public record Fork(
+            @Numbered(1) int pid,
+            @Numbered(2) List<Integer> heirs,
+            @Numbered(3) List<MemoryArea> areas,
+            @Numbered(4) byte[] pages) {}
+
+    /** Returns the first process. */
+    public Member first() {
+        return member(firstPid);
+    }
+
+    /** Returns a living process. */
+    public Member member(int pid) {
+        return members.stream()
+                .filter(member -> member.pid() == pid)
+                .findFirst()
+                .orElseThrow();
+    }
+}

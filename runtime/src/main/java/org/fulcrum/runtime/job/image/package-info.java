@@ -1,0 +1,5 @@
+/** The format of a frozen job (docs/engineers/job-images.md). Nothing here knows where an image goes. */
+@NullMarked
+package org.fulcrum.runtime.job.image;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,128 @@
+package org.fulcrum.runtime.job.move;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.core.residency.ResidencyMachine;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.copy.FrozenMember;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.move.rules.Preflight;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Freezes all processes of a job, including those that it creates meanwhile. Closing resumes those that are still
+ * traced.
+ */
+final class JobFreeze implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JobFreeze.class);
+    private static final int MAX_ROUNDS = 100;
+    private static final long POLL_NANOS = 10_000_000;
+    private static final int EXIT_TIMEOUT_MILLIS = 1_000;
+
+    private final JobContext context;
+    private final Handover handover;
+    private final Map<Integer, FrozenMember> frozen = new LinkedHashMap<>();
+
+    JobFreeze(JobContext context, Handover handover) {
+        this.context = context;
+        this.handover = handover;
+    }
+
+    /** Brings the processes home that are away, while the others still run. */
+    void gather() throws MoveFailed {
+        Set<Integer> members = context.home().members(handover.record().job());
+        members.forEach(pid -> handover.claim(ProcessId.of(pid)));
+        for (int pid : members) {
+            bringHome(pid);
+        }
+    }
+
+    private void bringHome(int pid) throws MoveFailed {
+        Optional<ManagedProcess> managed = context.managed(pid);
+        while (managed.isPresent() && managed.get().state().needsHost()) {
+            if (managed.get().state() == ResidencyMachine.State.AWAY) {
+                MoveResult result = context.bringHome().apply(pid).join();
+                if (!result.succeeded() && managed.get().state() == ResidencyMachine.State.AWAY) {
+                    throw new MoveFailed("not-now", "process " + pid + " must come home first: " + result.describe());
+                }
+            } else {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        }
+    }
+
+    /** Returns all processes of the job, when each of them is frozen or a zombie. */
+    Set<Integer> freeze() throws MoveFailed {
+        Set<Integer> earlier = Set.of();
+        for (int round = 0; round < MAX_ROUNDS; round++) {
+            Set<Integer> members = context.home().members(handover.record().job());
+            if (members.equals(earlier)) {
+                return members;
+            }
+            // Parents come first: after vfork(2), a parent stops only when its child has started a program.
+            for (int pid : ProcFs.parentsFirst(members)) {
+                freezeProcess(ProcessId.of(pid));
+            }
+            earlier = members;
+        }
+        throw new MoveFailed(
+                Obstacle.BUSY.code(), "the job creates processes faster than they can be frozen; try again");
+    }
+
+    private void freezeProcess(ProcessId process) throws MoveFailed {
+        if (frozen.containsKey(process.pid()) || !ProcFs.hasFirstThread(process.pid(), process.startTicks())) {
+            return;
+        }
+        handover.claim(process);
+        bringHome(process.pid());
+        Optional<Reason> blocker = Preflight.stopBlocker(process.pid());
+        if (blocker.isPresent()) {
+            throw new MoveFailed(blocker.get().code(), blocker.get().text());
+        }
+        try {
+            frozen.put(
+                    process.pid(),
+                    new FrozenMember(process.pid(), handover.copy().recordOf(process)));
+        } catch (RuntimeException e) {
+            if (!process.awaitEnd(EXIT_TIMEOUT_MILLIS)) {
+                throw e;
+            }
+            handover.copy().recordOf(process).clearUndo();
+        }
+    }
+
+    /** Returns the frozen processes, parents first. */
+    List<FrozenMember> members() {
+        return List.copyOf(frozen.values());
+    }
+
+    /** Hands the processes over to their {@code FrozenCopy}. */
+    void leaveWaiting() {
+        for (FrozenMember member : members()) {
+            frozen.remove(member.pid());
+            member.leaveWaiting();
+        }
+    }
+
+    @Override
+    public void close() {
+        for (FrozenMember member : members()) {
+            try {
+                member.thaw();
+            } catch (RuntimeException e) {
+                LOG.debug("process {} must resume from its record", member.pid(), e);
+            }
+        }
+        frozen.clear();
+    }
+}

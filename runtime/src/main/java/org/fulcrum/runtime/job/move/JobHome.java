@@ -1,0 +1,55 @@
+package org.fulcrum.runtime.job.move;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.store.JobStore;
+
+/** The node, as moves of jobs see it. Implementations are thread-safe. */
+public interface JobHome {
+    /** Returns the processes that a job has right now, including zombies, orphans and deputies. */
+    Set<Integer> members(Job job);
+
+    /** Returns the living jobs whose home is this node. */
+    List<Job> runningJobs();
+
+    /** Returns the stream port of a node of the local site, which may be this node. Empty if the node is absent. */
+    Optional<InetSocketAddress> streamPort(String node);
+
+    /** Returns the release of a node; empty if the node is absent. */
+    Optional<NodeRelease> releaseOf(String node);
+
+    /** Returns the present or last home of a job, as far as the nodes that answer know. May wait for them. */
+    Optional<String> locate(String jobId);
+
+    /** Returns why this node does not accept a job: its availability, {@code run.accept}, or the job's user. */
+    Optional<String> refusal(Job job);
+
+    /** Returns the other manager of a job, for one move. */
+    JobParticipant participantOf(Job job);
+
+    /** Returns the checkpoint directory, if this node has one. */
+    Optional<JobStore> store();
+
+    /** Returns whether the checkpoint directory had a job at most some seconds ago. Does not wait. */
+    boolean isStored(String jobId);
+
+    /** Returns the other nodes of the site that move jobs with this node, and have sent news just now. */
+    List<String> otherNodes();
+
+    /** Returns the directories of which a job gets private versions, unless both nodes share them. */
+    List<String> scratchDirectories();
+
+    /** Returns whether a drain of this node is ordered, so that the machine may shut down at any time. */
+    boolean isDrained();
+
+    /** Records that a job now runs on this node. A restarted runtime may repeat the call. The job may have ended. */
+    void arrived(Job job);
+
+    /** Records that a job has a new home, before its processes on this node end. The call may be repeated. */
+    void left(Job job, String newHome);
+}

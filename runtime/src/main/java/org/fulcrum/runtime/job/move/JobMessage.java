@@ -1,0 +1,137 @@
+package org.fulcrum.runtime.job.move;
+
+import java.util.List;
+import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.family.EarlyFamily;
+import org.fulcrum.runtime.job.scratch.ScratchEntry;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.JobUser;
+
+/**
+ * The messages on a connection for job moves (docs/engineers/job-moves.md). Their names and fields are part of the
+ * protocol.
+ */
+public sealed interface JobMessage {
+    /**
+     * Begins a move or its examination, and has no answer of its own. An {@link Offer} follows. If the sender is too
+     * old, * the receiver refuses that offer without decoding it.
+     */
+    record Greeting(String from, NodeRelease release) implements JobMessage {}
+
+    /** Asks whether the receiver accepts a job, and promises its memory. The answer is {@link Answer}. */
+    record Offer(String from, Job job, JobUser user, Reservation.Cpu cpu, long bytes) implements JobMessage {}
+
+    /**
+     * Findings of the new home. A blocker ends the move.
+     *
+     * @param format what the new home can read in an image; only in its first answer
+     */
+    record Answer(List<Reason> reasons, List<String> format) implements JobMessage {}
+
+    /** Begins a connection on which only {@link FindLock} and {@link FindFile} follow. Has no answer. */
+    record Witness(JobUser user) implements JobMessage {}
+
+    /** Frees a job from the streams of the receiver, as {@code --nohup} does. The answer is {@link Done}. */
+    record Free(String jobId) implements JobMessage {}
+
+    /** Asks whether the receiver sees a lock. The answer is {@link Found}. */
+    record FindLock(String path, long offset) implements JobMessage {}
+
+    /** Asks whether the receiver sees a file. The answer is {@link Found}. */
+    record FindFile(String path) implements JobMessage {}
+
+    /** Asks for the free room in scratch directories. The answer is {@link Rooms}. */
+    record FindRoom(List<String> directories) implements JobMessage {}
+
+    /** One result per directory that the sender has as a scratch directory. */
+    record Rooms(List<FileCalls.Room> rooms) implements JobMessage {}
+
+    /** The answer to {@link FindLock} and {@link FindFile}. */
+    record Found(boolean seen) implements JobMessage {}
+
+    /** Asks whether the receiver has equal files. The answer is {@link Compared}. */
+    record Compare(List<FileIdentity> files) implements JobMessage {}
+
+    /** One result per file. */
+    record Compared(List<FileIdentity.Match> matches) implements JobMessage {}
+
+    /** Announces a move. The answer is {@link Begun}. */
+    record Begin(String moveId, ProcessTerms terms) implements JobMessage {}
+
+    /** Asks the receiver to create processes for the rounds before the pause. The answer is {@link Begun}. */
+    record Stage(EarlyFamily family, Clocks.Reading clocks) implements JobMessage {}
+
+    /** Announces changes of the file in memory with this number. They follow like the content of a file. */
+    record StageMemory(int number, String name) implements JobMessage {}
+
+    /** Has the token of the connections for the pages. */
+    record Begun(String pagesToken) implements JobMessage {}
+
+    /**
+     * Announces the image of the frozen job. Its entries follow. The receiver sends {@link Done} before it takes the
+     * first pages, and again when its copy is complete.
+     *
+     * @param isStaged whether the job is built on the processes of {@link Stage}
+     * @param stagedFiles for each number of {@link StageMemory}, the index among the image's files, or -1
+     */
+    record Build(boolean isStaged, List<Integer> stagedFiles) implements JobMessage {}
+
+    /** An entry of an image that is read as a whole. Pages have their own connection. */
+    record Entry(String name, byte[] bytes) implements JobMessage {}
+
+    /** Ends the content of an entry. The size is negative if the file no longer exists. Release 0.2 sends no name. */
+    record FileEnd(long size, String name) implements JobMessage {}
+
+    /** The sender's stored state of a move. The answer is the receiver's state. */
+    record Report(String moveId, JobHandover state) implements JobMessage {}
+
+    /** A signal of a stub. The answer is {@link Done} or {@link Elsewhere}. */
+    record Signal(String jobId, int signal, boolean toGroup) implements JobMessage {}
+
+    /**
+     * Signals that have reached the old home's copy after its capture. The answer is {@link Done} or {@link Elsewhere}.
+     */
+    record MemberSignals(String jobId, List<MemberSignal> signals) implements JobMessage {}
+
+    /** A siginfo_t for one process. */
+    record MemberSignal(int pidInJob, byte[] info) {}
+
+    /** Waits for the end of a job. The answer is {@link Ended} or {@link Elsewhere}. */
+    record AwaitEnd(String jobId) implements JobMessage {}
+
+    /** Waits for the end of the processes that have outlived a job's first process. The answer is {@link Ended}. */
+    record AwaitSurvivors(String jobId) implements JobMessage {}
+
+    /** The job is not on the sender. The name of its next home is empty if the sender does not know it. */
+    record Elsewhere(String node) implements JobMessage {}
+
+    /**
+     * The job's status of wait(2), and the scratch directories that still exist, with their entries. {@link Fetch} and
+     * {@link Done} follow.
+     *
+     * @param hasSurvivors whether processes of the job still run, so that the files may change again
+     * @param failure why the files cannot be listed; else empty
+     */
+    record Ended(
+            int waitStatus, List<String> directories, List<ScratchEntry> scratch, boolean hasSurvivors, String failure)
+            implements JobMessage {}
+
+    /** Asks for the content of a scratch file. */
+    record Fetch(String path) implements JobMessage {}
+
+    /** Connects the two pumps of a relay. Their packets follow. */
+    record Connect(String relayId) implements JobMessage {}
+
+    /** A step has succeeded. */
+    record Done() implements JobMessage {}
+
+    /** Replaces any answer. The sender then closes the connection. */
+    record Failed(String cause) implements JobMessage {}
+}

@@ -1,0 +1,80 @@
+package org.fulcrum.runtime.job.move;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveTiming;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.scratch.ReturnState;
+
+/** Moves whole jobs from and to this node. Thread-safe. */
+public interface JobMoves extends JobTransport {
+    /**
+     * Options of a move.
+     *
+     * @param nohup frees the job from terminals, pipes and local files of other processes
+     * @param allowsCpuMismatch accepts a target whose processor lacks instructions that the job may use
+     * @param timing the wanted pause and the deadline
+     * @param cause why the job moves
+     */
+    record Options(boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause) {}
+
+    /**
+     * A move for which this node has a frozen copy of the job.
+     *
+     * @param peer the other node of the move
+     * @param doubt why the job stays frozen; empty while the move makes progress
+     */
+    record OpenMove(Job job, String peer, Optional<String> doubt) {}
+
+    /** Continues the moves of earlier runtimes, and accepts jobs from now on. Must be called once, before any move. */
+    void start(JobHome home);
+
+    /** Returns the orders for stored jobs. */
+    JobStorage storage();
+
+    /** Runs a short action if a job is moving but not frozen yet. The freeze waits for the action. */
+    <T> Optional<T> beforeFreeze(Job job, Supplier<T> action);
+
+    /** Returns the moves that have not ended on this node. */
+    List<OpenMove> openMoves();
+
+    /**
+     * Resumes or discards this node's frozen copy of a job.
+     *
+     * @throws OperatorException {@code not-in-doubt}
+     */
+    void resolve(String jobId, boolean resumes) throws OperatorException;
+
+    /**
+     * Returns the status of wait(2) of a job that has moved to this node. The status is stored before the first process
+     * disappears from /proc, and survives a reboot. Empty if the job runs, or has died with its keeper.
+     */
+    OptionalInt waitStatus(Job job);
+
+    /** Returns the directories with the scratch files of a job that has moved to this node, as far as they exist. */
+    List<String> scratchDirectories(Job job);
+
+    /** Returns the state of the files of a job whose first home is this node. Empty if there is nothing to report. */
+    Optional<ReturnState> returnOf(String jobId);
+
+    /** Returns the jobs that have left, but use streams of this node. */
+    Set<String> relayedJobs();
+
+    /** Begins to free these jobs from the streams of this node. */
+    void freeRelayedJobs(Predicate<String> isMeant);
+
+    /** Returns whether a shutdown may have sent a signal to a process that stands in for a job. May wait for 2 s. */
+    boolean isOfShutdown(int signal, int senderPid, boolean isFromOwner);
+
+    /** Returns whether a process is a pump, a stub, a child of a stub, or a part of a frozen copy. */
+    boolean owns(int pid);
+
+    /** Returns the id of the job for which a process of this node is the stub. */
+    Optional<String> jobOfStub(int pid);
+}

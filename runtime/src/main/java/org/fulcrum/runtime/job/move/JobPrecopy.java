@@ -1,0 +1,138 @@
+package org.fulcrum.runtime.job.move;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.copy.FrozenMember;
+import org.fulcrum.runtime.job.examination.Examination;
+import org.fulcrum.runtime.job.examination.JobInventory;
+import org.fulcrum.runtime.job.family.EarlyFamily;
+import org.fulcrum.runtime.job.family.FamilyPlan;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.pages.PageSelection;
+import org.fulcrum.runtime.linux.proc.PidNamespace;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.move.rules.Preflight;
+import org.fulcrum.runtime.move.steps.MoveProgress;
+import org.fulcrum.runtime.precopy.Precopy;
+import org.fulcrum.runtime.precopy.ProcessAtHome;
+import org.fulcrum.runtime.precopy.RunningProcess;
+import org.fulcrum.runtime.precopy.SharedMemory;
+import org.fulcrum.runtime.wire.Frames;
+
+/** The rounds of a job's move, at its old home. Used by one thread. */
+final class JobPrecopy implements AutoCloseable {
+    private final JobContext context;
+    private final JobLink link;
+    private final Precopy precopy;
+    private final SharedCopies shared;
+    private Optional<EarlyFamily> early = Optional.empty();
+
+    JobPrecopy(JobContext context, Job job, JobLink link) {
+        precopy = new Precopy(() -> context.home().members(job));
+        this.context = context;
+        this.link = link;
+        shared = new SharedCopies(link);
+    }
+
+    /** Copies the memory of the job's large processes while the job runs. */
+    void run(JobPreflight preflight, Handover handover, MoveProgress progress) throws IOException {
+        Job job = handover.record().job();
+        Set<Integer> members = context.home().members(job);
+        List<Integer> large = Precopy.candidates(
+                members.stream()
+                        .filter(pid -> !isInContainer(pid) && !preflight.heirs().contains(pid))
+                        .toList(),
+                progress.timing());
+        if (large.isEmpty()) {
+            return;
+        }
+        Map<Integer, RunningProcess> processes = new LinkedHashMap<>();
+        for (int pid : ProcFs.parentsFirst(Set.copyOf(large))) {
+            processes.put(
+                    PidNamespace.innerId(pid),
+                    new ProcessAtHome(
+                            pid,
+                            handover.copy().recordOf(ProcessId.of(pid)),
+                            () -> Preflight.stopBlocker(pid).map(Reason::text)));
+        }
+        List<SharedMemory> files;
+        Examination found = preflight.examineRunning(members);
+        try {
+            files = shared.open(found, preflight.agent());
+            early = plan(found.inventory()).map(births -> EarlyFamily.of(births, processes.keySet()));
+        } finally {
+            preflight.release(found);
+        }
+        if (early.isPresent()) {
+            processes.keySet().retainAll(early.get().pids());
+            String token = link.ask(
+                            new JobMessage.Stage(early.get(), Clocks.of(job.firstPid())), JobMessage.Begun.class)
+                    .pagesToken();
+            InetSocketAddress port = context.streamPort(handover.record().peer());
+            progress.continues(precopy.run(
+                    processes,
+                    files,
+                    () -> context.moves()
+                            .server()
+                            .client()
+                            .open(port.getHostString(), port.getPort(), token, Frames.PURPOSE_PRECOPY),
+                    progress.timing(),
+                    progress));
+        }
+    }
+
+    /** A running job may change while it is examined, so that its processes form no valid family. */
+    private static Optional<List<FamilyPlan.Birth>> plan(JobInventory inventory) {
+        try {
+            return Optional.of(FamilyPlan.of(
+                    inventory.family(), inventory.pidInJob(inventory.scope().firstPid())));
+        } catch (IllegalArgumentException changing) {
+            return Optional.empty();
+        }
+    }
+
+    /** The new home can create the namespaces of a container only from its frozen state. */
+    private static boolean isInContainer(int pid) {
+        try {
+            return !Files.isSameFile(Path.of("/proc/" + pid + "/ns/user"), Path.of("/proc/self/ns/user"));
+        } catch (IOException ended) {
+            return true;
+        }
+    }
+
+    /** Returns the processes that the new home has already, if the frozen job can use them and their memory. */
+    Optional<EarlyFamily> usableFor(JobInventory inventory, List<FrozenMember> members) {
+        return early.filter(family -> plan(inventory).filter(family::fits).isPresent())
+                .filter(family -> {
+                    Set<Integer> pids = family.pids();
+                    return members.stream()
+                            .noneMatch(member ->
+                                    pids.contains(inventory.pidInJob(member.pid())) && isInContainer(member.pid()));
+                });
+    }
+
+    /** Returns the search for the pages of a frozen process, by its pid in the job. */
+    PageSelection.Selector selectorOf(int pid) {
+        return precopy.selectorOf(pid);
+    }
+
+    SharedCopies shared() {
+        return shared;
+    }
+
+    @Override
+    public void close() {
+        precopy.close();
+        shared.close();
+    }
+}

@@ -1,0 +1,276 @@
+package org.fulcrum.runtime.job.move;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
+import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.core.precopy.MemoryUse;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobFindings;
+import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.copy.FrozenJob;
+import org.fulcrum.runtime.job.examination.Examination;
+import org.fulcrum.runtime.job.examination.FileTarget;
+import org.fulcrum.runtime.job.examination.JobExaminer;
+import org.fulcrum.runtime.job.examination.MemoryNeed;
+import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.agent.WatchedThread;
+import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.rules.Preflight;
+import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
+import org.fulcrum.runtime.precopy.WriteSampler;
+
+/**
+ * Examines a job and a possible new home, before the freeze and again after it. Fails if a file server of the job does
+ * not answer for 10 s. Used by one thread.
+ */
+public final class JobPreflight implements AutoCloseable {
+
+    /** A running job changes while it is examined. A blocker counts only if this many examinations find it. */
+    private static final int ATTEMPTS = 3;
+
+    private static final int MAX_PROCESSES = 4_096;
+
+    /** Rough time in the pause for listing and creating one scratch entry, without its bytes. */
+    private static final double ENTRY_MILLIS = 0.2;
+
+    private static final WatchedThread.Limits LIMITS =
+            new WatchedThread.Limits(Duration.ofSeconds(10), Duration.ofMinutes(5));
+
+    /** The transfer may take any time, and one fsync(2) may have to write much. */
+    private static final WatchedThread.Limits TRANSFER_LIMITS =
+            new WatchedThread.Limits(Duration.ofSeconds(60), Duration.ofDays(1));
+
+    /** The examinations that were given up, and whose threads still wait. Each further one would add a thread. */
+    private static final Set<JobPreflight> STUCK = ConcurrentHashMap.newKeySet();
+
+    private final JobContext context;
+    private final Job job;
+    private final JobMoves.Options options;
+    private final Optional<JobDestination> target;
+    private final JobParticipant participant;
+    private final JobExaminer examiner;
+    private final WatchedThread thread;
+    private MemoryNeed sharing = new MemoryNeed(Set.of(), 0, 0);
+
+    /** Starts the agents. Without a destination, all files outside the scratch directories count as shared. */
+    public JobPreflight(JobContext context, Job job, JobMoves.Options options, Optional<JobDestination> target)
+            throws IOException {
+        this.context = context;
+        this.job = job;
+        this.options = options;
+        this.target = target;
+        if (STUCK.stream().anyMatch(earlier -> earlier.job.id().equals(job.id()))) {
+            throw new IOException(
+                    "an earlier access to its files has not ended; check the servers of its file systems, and try again");
+        }
+        participant = context.home().participantOf(job);
+        List<String> scratch = context.home().scratchDirectories();
+        examiner = new JobExaminer(
+                new JobExaminer.Node(
+                        context.programs(),
+                        context.moves().hashes(),
+                        scratch,
+                        () -> context.neighbours().of(job),
+                        () -> context.pumps().snapshot(job.id())),
+                job,
+                participant,
+                options.nohup(),
+                target.isPresent() ? target.get() : FileTarget.unknown(scratch));
+        thread = new WatchedThread(
+                "examine " + job.id(),
+                () -> target.filter(JobDestination::isWaiting).isPresent());
+    }
+
+    Agent root() {
+        return examiner.root();
+    }
+
+    UserAgent agent() {
+        return examiner.agent();
+    }
+
+    static boolean isBusy(Reason reason) {
+        return reason.code().equals(Obstacle.BUSY.code());
+    }
+
+    /**
+     * Examines the running job.
+     *
+     * @param waitsForHashes before a move, it pays to wait for the hashes of files
+     * @param measures whether to measure how fast the job writes, which takes 0.2 s
+     */
+    public Verdict verdict(boolean waitsForHashes, boolean measures) throws IOException {
+        return thread.call(LIMITS, () -> findVerdict(waitsForHashes, measures), _ -> {});
+    }
+
+    /** Writes the frozen job to its destination. Fails if a file server does not answer for 60 s. */
+    void transfer(FrozenJob frozen, List<Relay> relays, LongConsumer progress) throws IOException {
+        boolean unusedSent = thread.call(
+                TRANSFER_LIMITS,
+                () -> {
+                    frozen.flush();
+                    target.orElseThrow().receive(frozen, relays, bytes -> {
+                        thread.noteProgress();
+                        progress.accept(bytes);
+                    });
+                    return true;
+                },
+                _ -> {});
+    }
+
+    /** Closes a result. That may wait for a file server too. */
+    void release(Examination result) {
+        thread.cleanUp(LIMITS, result::close);
+    }
+
+    private Verdict findVerdict(boolean waitsForHashes, boolean measures) throws IOException {
+        Set<Integer> members = context.home().members(job);
+        List<Reason> reasons = new ArrayList<>();
+        long bytes = 0;
+        for (int pid : members) {
+            Preflight.Findings findings = Preflight.examineMember(pid);
+            Optional<ManagedProcess> away =
+                    context.managed(pid).filter(process -> process.state().needsHost());
+            reasons.addAll(away.isPresent() ? List.of() : findings.reasons());
+            bytes += away.flatMap(process -> process.snapshot().lastMove())
+                    .map(MoveCost::bytes)
+                    .orElse(findings.bytes());
+        }
+        if (members.size() > MAX_PROCESSES) {
+            reasons.add(Obstacle.PROCESS.blocker("the job has more than " + MAX_PROCESSES + " processes"));
+        }
+        sharing = target.isPresent() || measures ? MemoryNeed.of(members) : sharing;
+        sharing.warning().ifPresent(reasons::add);
+        bytes = Math.max(0, bytes - sharing.savedBytes());
+        List<Reason> answer = offer(members, bytes);
+        reasons.addAll(answer);
+        boolean isAccepted = Verdict.of(answer, 0, 0).possible();
+        Optional<JobFindings> earlier = Optional.empty();
+        int entries = 0;
+        for (int attempt = 1; isAccepted && attempt <= ATTEMPTS; attempt++) {
+            try (Examination result =
+                    examiner.examine(context.home().members(job), waitsForHashes && attempt == 1, false)) {
+                earlier.ifPresent(result.inventory().findings()::retainBlockersOf);
+                earlier = Optional.of(result.inventory().findings());
+                if (attempt == ATTEMPTS || Verdict.of(result.reasons(), 0, 0).possible()) {
+                    examiner.checkIdentity(result);
+                    result.reasons().stream().map(JobPreflight::beforeFreeze).forEach(reasons::add);
+                    reasons.addAll(offerWithFiles(members, bytes, result));
+                    bytes += result.fileBytes(false);
+                    entries = result.scratch().size();
+                    break;
+                }
+            }
+        }
+        MemoryUse memory = measures && isAccepted ? WriteSampler.measure(members) : WriteSampler.assume(members);
+        // Shared memory counts in each process. The examination has counted it once, as a file.
+        MemoryUse live = new MemoryUse(
+                Math.min(bytes, memory.liveBytes()),
+                memory.hotBytes(),
+                memory.bytesPerSecond(),
+                0,
+                memory.scanMillis() + entries * ENTRY_MILLIS,
+                memory.threads());
+        return context.estimate()
+                .verdict(
+                        reasons.stream().distinct().toList(),
+                        live.plus(MemoryUse.frozen(bytes - live.bytes(), 0)),
+                        members.size(),
+                        Optional.empty(),
+                        context.activities().complete(options.timing()));
+    }
+
+    /** Only a freeze shows whether a short-lived state has passed. */
+    private static Reason beforeFreeze(Reason finding) {
+        return isBusy(finding)
+                ? Reason.warning(finding.code(), "the move is refused if this state lasts: " + finding.text())
+                : finding;
+    }
+
+    /** Asks the destination again, because the first offer has lacked the files. */
+    private List<Reason> offerWithFiles(Set<Integer> members, long processBytes, Examination found) throws IOException {
+        long fileBytes = fileBytes(found);
+        return fileBytes == 0
+                ? List.of()
+                : offer(members, processBytes + fileBytes).stream()
+                        .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                        .toList();
+    }
+
+    /**
+     * Returns the size of the files for which the destination must promise room. A node needs memory for some of them.
+     */
+    long fileBytes(Examination found) {
+        return found.fileBytes(target.filter(JobDestination::isStorage).isEmpty());
+    }
+
+    /** Returns a blocker if the copy of a captured job would exceed the job's limit. */
+    Optional<Reason> memoryBlocker(FrozenJob frozen) {
+        return sharing.blocker(
+                frozen.memoryBytes() + frozen.examination().fileBytes(true), participant.memoryLimitBytes());
+    }
+
+    /** Returns the processes that must get their memory from their parents, and so cannot be copied while they run. */
+    Set<Integer> heirs() {
+        return sharing.heirs();
+    }
+
+    /** Asks the target whether it accepts the job with this much memory. */
+    List<Reason> offer(Set<Integer> members, long bytes) throws IOException {
+        if (target.isEmpty()) {
+            return List.of();
+        }
+        CpuFeatures all = context.settings().cpu();
+        CpuFeatures withheld = members.stream()
+                .filter(pid -> ProcessId.of(pid).isAlive())
+                .map(pid -> context.managed(pid)
+                        .filter(process -> process.away() != null)
+                        .map(ManagedProcess::withheld)
+                        .orElseGet(() -> WithheldCpuVariable.read(pid)))
+                .reduce(all, CpuFeatures::and);
+        Reservation.Cpu cpu =
+                new Reservation.Cpu(all.without(withheld).words(), withheld.words(), options.allowsCpuMismatch());
+        return target.get().offer(job, agent().user(), cpu, bytes);
+    }
+
+    /** The caller must pass the result to {@link #release}. */
+    Examination examineRunning(Set<Integer> members) throws IOException {
+        return thread.call(LIMITS, () -> examiner.examine(members, false, false), Examination::close);
+    }
+
+    /** The caller must pass the result to {@link #release}. */
+    Examination examineFrozen(Set<Integer> members) throws IOException {
+        return thread.call(LIMITS, () -> examiner.examine(members, false, true), Examination::close);
+    }
+
+    /** Returns the scratch entries of a result that the job has named. */
+    List<String> namedPaths(Examination result) {
+        return examiner.namedPaths(result);
+    }
+
+    @Override
+    public void close() {
+        if (thread.isGivenUp()) {
+            STUCK.add(this);
+        }
+        thread.cleanUp(LIMITS, () -> {
+            STUCK.remove(this);
+            examiner.close();
+        });
+        thread.close();
+    }
+}

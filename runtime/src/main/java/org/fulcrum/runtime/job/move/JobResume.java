@@ -1,0 +1,241 @@
+package org.fulcrum.runtime.job.move;
+
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.MovePhase;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.guest.MemoryPromises;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.copy.Staging;
+import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.store.AccountGroups;
+import org.fulcrum.runtime.job.store.FileVersions;
+import org.fulcrum.runtime.job.store.ImageDirectory;
+import org.fulcrum.runtime.job.store.SealedReader;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.sys.DurableFiles;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.move.steps.MoveProgress;
+import org.fulcrum.runtime.platform.JobUser;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes one job out of the checkpoint directory: admit, record, take the lease, build, commit. */
+public final class JobResume {
+    private static final Logger LOG = LoggerFactory.getLogger(JobResume.class);
+
+    private final JobContext context;
+    private final Handovers handovers;
+    private final MoveRecords records;
+    private final StoreEntry entry;
+    private final StoredJob label;
+    private final List<Reason> warnings = new ArrayList<>();
+
+    /** The work between the taking of the lease and the commit. */
+    private interface Preparation {
+        void run(Agent root, UserAgent agent, Handover handover) throws IOException;
+    }
+
+    /** Prepares the work on an entry. */
+    public JobResume(JobContext context, Handovers handovers, MoveRecords records, StoreEntry entry) throws JobRefused {
+        this.context = context;
+        this.handovers = handovers;
+        this.records = records;
+        this.entry = entry;
+        label = entry.label()
+                .orElseThrow(() -> new JobRefused(
+                        Obstacle.STORAGE, "job " + entry.jobId() + " cannot resume, because " + entry.problem()));
+    }
+
+    /** Lets the job continue on this node. After any other result than a success, the job is still stored. */
+    public MoveResult resume(JobStorage.ResumeOptions options, MoveProgress progress)
+            throws IOException, OperatorException {
+        List<MemoryPromises.Promise> promises = new ArrayList<>();
+        try {
+            List<Reason> reasons = new ArrayList<>(context.admission()
+                    .admitJob(
+                            label.memoryBytes(),
+                            new Reservation.Cpu(label.processor(), label.withheld(), options.allowsCpuMismatch()),
+                            promises::add));
+            context.rootBlocker().or(this::refusal).ifPresent(reasons::add);
+            if (!Verdict.of(reasons, 0, 0).possible()) {
+                return new MoveResult.Refused(reasons.stream()
+                        .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                        .toList());
+            }
+            warnings.addAll(reasons);
+            Optional<Reason> failure =
+                    takeOut(presentUser(), (root, agent, handover) -> build(root, agent, handover, options, progress));
+            progress.programResumed();
+            MoveCost cost = progress.cost();
+            return failure.isEmpty()
+                    ? new MoveResult.Moved(
+                            new MoveCost(
+                                    cost.from(),
+                                    cost.to(),
+                                    label.memoryBytes(),
+                                    cost.totalMillis(),
+                                    cost.frozenMillis()),
+                            warnings)
+                    : new MoveResult.Refused(List.of(progress.causeOf(failure.get())));
+        } finally {
+            promises.forEach(MemoryPromises.Promise::close);
+        }
+    }
+
+    private Optional<Reason> refusal() {
+        return context.home().refusal(label.job()).map(Obstacle.REFUSED::blocker);
+    }
+
+    private JobUser presentUser() throws IOException {
+        JobUser user = AccountGroups.withoutLost(
+                label.user(),
+                label.accountGroups(),
+                AccountGroups.of(label.user().uid()));
+        if (!user.equals(label.user())) {
+            warnings.add(Obstacle.GROUPS.warning(
+                    "the job continues without the groups that its user has lost while it was stored"));
+        }
+        return user;
+    }
+
+    private void build(
+            Agent root, UserAgent agent, Handover handover, JobStorage.ResumeOptions options, MoveProgress progress)
+            throws IOException {
+        // The record exists now. So a drain of this node either refuses the job or sees its move.
+        Optional<Reason> refusal = refusal();
+        if (refusal.isPresent()) {
+            throw new JobRefused(Obstacle.REFUSED, refusal.get().text());
+        }
+        progress.programFrozen();
+        progress.jobMeasured(label.memoryBytes(), label.seal().fileBytes());
+        progress.phase(MovePhase.STREAM);
+        try (UserAgent reading = new UserAgent(root.fork(0, 0, SIGCHLD), agent.user(), 0);
+                SealedReader reader = context.store()
+                        .open(reading, entry.name())
+                        .read(label, bytes -> {
+                            progress.requireWanted();
+                            progress.bytesDone(bytes);
+                        })) {
+            NumberedCodec.decode(FileVersions.class, reader.readRecord(FileVersions.ENTRY))
+                    .check(agent, options.acceptsChangedFiles())
+                    .ifPresent(warnings::add);
+            JobParticipant participant = context.home().participantOf(label.job());
+            participant.beforeBuild(root.localPid());
+            new NewCopy(context, records, root, handover, participant)
+                    .build(reader, Staging.NONE, () -> {}, () -> beginCommit(progress));
+        }
+    }
+
+    private static void beginCommit(MoveProgress progress) throws IOException {
+        try {
+            progress.beginCommit();
+        } catch (MoveFailed cancelled) {
+            throw new IOException(cancelled.getMessage(), cancelled);
+        }
+    }
+
+    /** Ends the job as if a signal had killed it. Returns why the job is still stored, if it is. */
+    public Optional<Reason> end(int signal) throws IOException, OperatorException {
+        return takeOut(label.user(), (_, _, handover) -> {
+            MoveRecord record = handover.record();
+            DurableFiles.force(Files.writeString(records.statusFile(record.moveId()), signal + "\n"));
+            handover.succeed(record.job().withPids(0, 0, -1), record.copy());
+        });
+    }
+
+    /** Returns the cause if the job is still stored. */
+    private Optional<Reason> takeOut(JobUser user, Preparation preparation) throws IOException, OperatorException {
+        requireUnused();
+        StoredJob.Terms terms = label.terms();
+        Handover handover = handovers.begin(new MoveRecord(
+                MoveRecord.newId(entry.jobId()),
+                JobHandover.BUILDING,
+                Job.STORAGE,
+                label.job().atNextHome(),
+                user,
+                new ProcessTerms(terms.kind(), terms.automatic(), terms.otherSites()),
+                MoveRecord.Copy.of(ProcessId.NONE, List.of()),
+                entry.name()));
+        Reason failure = attempt(handover, preparation);
+        JobHandover end = handovers.awaitEnd(handover);
+        Runnable tidy = () -> new StoreCleanup(context).tidy(handover.record());
+        if (end.runs() && handover.record().job().firstPid() != 0) { // the removal of a large file can take seconds
+            Thread.ofPlatform().daemon().name("remove " + entry.name()).start(tidy);
+        } else {
+            tidy.run();
+        }
+        return end.runs() ? Optional.empty() : Optional.of(failure);
+    }
+
+    /** The lease does not know a directory that somebody has restored from a copy. */
+    private void requireUnused() throws JobRefused {
+        if (records.lastOf(entry.jobId())
+                .filter(last -> last.job().epoch() > label.job().epoch())
+                .isPresent()) {
+            throw new JobRefused(Obstacle.STORAGE, "job " + entry.jobId() + " has already continued from this image");
+        }
+    }
+
+    /** Returns the cause that counts if the job stays stored. Only the handover knows whether it does. */
+    private Reason attempt(Handover handover, Preparation preparation) {
+        String moveId = handover.record().moveId();
+        try (Agent root = Agent.start(context.programs());
+                UserAgent agent = new UserAgent(
+                        root.fork(0, 0, SIGCHLD), handover.record().user(), 0)) {
+            ImageDirectory directory = context.store().open(agent, entry.name());
+            takeLease(directory, moveId);
+            context.reached(JobFaultPoint.JOB_TAKEN);
+            preparation.run(root, agent, handover);
+            handover.leave();
+            JobHandover state = handover.record().state();
+            Optional<ImageLease> lease = directory.follow(state, moveId);
+            context.reached(JobFaultPoint.JOB_RESUMED);
+            JobHandover unusedEnd = handover.answer(ImageLease.report(lease, state, moveId));
+            return Obstacle.BUSY.blocker("another node has taken job " + entry.jobId() + " meanwhile");
+        } catch (JobRefused e) {
+            return e.reason();
+
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.debug("job {} stays stored", entry.jobId(), e);
+            return Obstacle.TARGET.blocker(
+                    "job " + entry.jobId() + " cannot resume on " + context.self() + ": " + Failures.describe(e));
+        } finally {
+            handovers.finish(handover);
+        }
+    }
+
+    /** Takes the lease from a node that does not answer, too. That node then fails at its commit. */
+    private void takeLease(ImageDirectory directory, String moveId) throws JobRefused {
+        Optional<ImageLease> present = directory.lease();
+        Optional<ImageLease> taken = present.filter(
+                        lease -> !context.home().otherNodes().contains(lease.node()))
+                .flatMap(lease -> lease.takenBy(moveId, context.self()));
+        if (taken.isEmpty() || !directory.change(present.orElseThrow(), taken.get())) {
+            throw new JobRefused(
+                    Obstacle.BUSY, "job " + entry.jobId() + " is resuming already, or has resumed; see `fulcrum jobs`");
+        }
+    }
+}

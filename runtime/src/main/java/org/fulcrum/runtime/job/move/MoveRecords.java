@@ -1,0 +1,117 @@
+package org.fulcrum.runtime.job.move;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.wire.RecordFiles;
+
+/** The records of job moves in the state directory. They survive a cut in power. Thread-safe. */
+public final class MoveRecords {
+
+    private static final int VERSION = 1;
+
+    private static final String STATUS = ".status";
+    private static final Duration LIFETIME = Duration.ofDays(30);
+    private static final Duration LATEST = Duration.ofMinutes(5);
+    private static final Duration LISTED = Duration.ofDays(7);
+
+    private final RecordFiles<MoveRecord> files;
+    private final Map<String, MoveRecord> byId = new ConcurrentHashMap<>();
+
+    /** Reads all records. An unreadable record is logged and skipped, so its job stays frozen. */
+    public MoveRecords(Path stateDirectory) throws IOException {
+        files = new RecordFiles<>(stateDirectory.resolve("job-moves"), ".move", MoveRecord.class, VERSION);
+        files.readAll().forEach(record -> byId.put(record.moveId(), record));
+    }
+
+    /** Returns when the record is on the disk. Only one thread at a time may store a record of one move. */
+    public void store(MoveRecord record) throws IOException {
+        files.store(record.moveId(), record);
+        byId.put(record.moveId(), record);
+    }
+
+    Collection<MoveRecord> all() {
+        return byId.values();
+    }
+
+    public Optional<MoveRecord> get(String moveId) {
+        return Optional.ofNullable(byId.get(moveId));
+    }
+
+    /** Returns the record of the move that has brought a job to this node. */
+    public Optional<MoveRecord> arrivalOf(Job job) {
+        return all().stream()
+                .filter(r -> r.state() == JobHandover.RUNNING
+                        && r.job().id().equals(job.id())
+                        && r.job().epoch() == job.epoch())
+                .findFirst();
+    }
+
+    /** Returns the record of the job's last arrival or departure. */
+    public Optional<MoveRecord> lastOf(String jobId) {
+        return all().stream()
+                .filter(r -> r.job().id().equals(jobId))
+                .filter(r -> r.state() == JobHandover.RUNNING || r.state() == JobHandover.LEFT)
+                .max(Comparator.<MoveRecord>comparingLong(r -> r.job().epoch())
+                        .thenComparing(r -> r.state().isOfOldHome()));
+    }
+
+    /**
+     * Returns the last arrival or departure of the jobs that have moved within 5 minutes before the newest record,
+     * unless they have ended here. The list of jobs forgets a job after 7 days, so older records do not count.
+     */
+    List<MoveRecord> latestOutcomes() {
+        long since = Math.max(
+                all().stream().mapToLong(this::storedMillis).max().orElse(0) - LATEST.toMillis(),
+                System.currentTimeMillis() - LISTED.toMillis());
+        return all().stream()
+                .filter(record -> storedMillis(record) >= since)
+                .filter(record -> waitStatus(record).isEmpty()
+                        && lastOf(record.job().id()).equals(Optional.of(record)))
+                .toList();
+    }
+
+    long storedMillis(MoveRecord record) {
+        return files.fileOf(record.moveId()).toFile().lastModified();
+    }
+
+    /** Returns the file into which the keeper writes the job's status. */
+    Path statusFile(String moveId) {
+        return files.directory().resolve(moveId + STATUS);
+    }
+
+    public OptionalInt waitStatus(MoveRecord arrival) {
+        try {
+            return OptionalInt.of(Integer.parseInt(
+                    Files.readString(statusFile(arrival.moveId())).strip()));
+        } catch (IOException | NumberFormatException notWritten) {
+            return OptionalInt.empty();
+        }
+    }
+
+    /** Removes the records of moves that have ended, 30 days after the move and after the end of the job. */
+    public void removeOld() throws IOException {
+        long limit = System.currentTimeMillis() - LIFETIME.toMillis();
+        for (MoveRecord record : all()) {
+            List<Path> paths = List.of(statusFile(record.moveId()), files.fileOf(record.moveId()));
+            if (record.state().isFinal()
+                    && paths.stream().allMatch(file -> file.toFile().lastModified() < limit)
+                    && !record.firstProcess().isAlive()) {
+                for (Path file : paths) {
+                    Files.deleteIfExists(file);
+                }
+                byId.remove(record.moveId());
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package org.fulcrum.runtime.job.move;
+
+import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+
+import java.io.IOException;
+import java.util.OptionalInt;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.copy.JobBuilder;
+import org.fulcrum.runtime.job.copy.Staging;
+import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.image.ImageReader;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
+
+/**
+ * Builds this node's copy of a job, and records it as prepared.
+ *
+ * @param root an agent of root, from which the job descends
+ * @param handover has the job with its new epoch, and without pids
+ */
+record NewCopy(JobContext context, MoveRecords records, Agent root, Handover handover, JobParticipant participant) {
+    /** A step of the caller. */
+    interface Step {
+        void run() throws IOException;
+    }
+
+    /**
+     * Reads the image. The copy stays frozen.
+     *
+     * @param afterFiles runs before the first pages are read
+     * @param beforeRecord runs when the copy is complete
+     */
+    void build(ImageReader reader, Staging staging, Step afterFiles, Step beforeRecord) throws IOException {
+        MoveRecord record = handover.record();
+        JobBuilder.Place place = new JobBuilder.Place(
+                root, context.moves().hashes(), context.home().scratchDirectories(), record.moveId(), handover.copy());
+        try (JobBuilder builder = new JobBuilder(place, record.job(), record.user(), participant);
+                DescriptorPool pool = new DescriptorPool()) {
+            JobBuilder.Built built = builder.build(reader, staging, observer(afterFiles));
+            if (!record.image().isEmpty()) { // no old copy has the locks, but another process may
+                handover.copy().setLocks(built.locks(), true);
+            }
+            beforeRecord.run();
+            NativeMemory path =
+                    NativeMemory.ofString(records.statusFile(record.moveId()).toString());
+            int status = pool.add(RUNTIME.require(
+                    "creating the job's status file",
+                    Nr.OPEN,
+                    path.get(0, (int) path.size()),
+                    O_WRONLY | O_CREAT | O_CLOEXEC,
+                    0600));
+            // The record comes first, so that no keeper outlives the runtime without one.
+            handover.succeed(
+                    record.job()
+                            .withPids(
+                                    built.first().pid(),
+                                    built.first().startTicks(),
+                                    built.keeper().pid()),
+                    MoveRecord.Copy.of(built.keeper(), built.locks()));
+            builder.keep(status);
+        }
+        context.reached(JobFaultPoint.JOB_PREPARED);
+    }
+
+    private JobBuilder.Observer observer(Step afterFiles) {
+        return new JobBuilder.Observer() {
+            @Override
+            public void keeperCreated(ProcessId keeper) {
+                handover.claim(keeper);
+            }
+
+            @Override
+            public void relayCreated(Relay relay, int pipe, int directory) throws IOException {
+                context.pumps().start(root, handover.record().pumpOwner(), relay, pipe, OptionalInt.of(directory));
+            }
+
+            @Override
+            public void filesCreated() throws IOException {
+                context.reached(JobFaultPoint.JOB_FILES_CREATED);
+                afterFiles.run();
+            }
+        };
+    }
+}

@@ -1,0 +1,98 @@
+package org.fulcrum.runtime.job.move;
+
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.fulcrum.runtime.job.examination.Examination;
+import org.fulcrum.runtime.job.holding.JobFile;
+import org.fulcrum.runtime.job.holding.UsedFile;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.precopy.SharedMemory;
+
+/** The files in memory of one job that are copied while the job runs, at its old home. Used by one thread. */
+final class SharedCopies implements AutoCloseable {
+    private static final long MIN_BYTES = 2 << 20;
+    static final int MAX_FILES = 256;
+
+    private final JobLink link;
+    private final List<Copy> copies = new ArrayList<>();
+
+    /** The open descriptor keeps the kernel from giving the file's key to another file. */
+    private record Copy(String key, long bytes, SharedMemory memory) {}
+
+    SharedCopies(JobLink link) {
+        this.link = link;
+    }
+
+    /** Opens the large files in memory of a running job. */
+    List<SharedMemory> open(Examination found, UserAgent agent) {
+        for (UsedFile file : found.inventory().files()) {
+            if (found.files().get(file.index()) instanceof JobFile.Memory memory
+                    && file.status().usedBytes() >= MIN_BYTES
+                    && copies.size() < MAX_FILES
+                    && SharedMemory.isSupported()) {
+                int fd = agent.tryReopen(file.fd(), O_RDONLY);
+                if (fd >= 0) {
+                    copies.add(new Copy(
+                            file.status().key(),
+                            file.status().usedBytes(),
+                            new SharedMemory(
+                                    fd, new Target(link, new JobMessage.StageMemory(copies.size(), memory.name())))));
+                }
+            }
+        }
+        return copies.stream().map(Copy::memory).toList();
+    }
+
+    private record Target(JobLink link, JobMessage.StageMemory announcement) implements SharedMemory.Target {
+        @Override
+        public void begin() throws IOException {
+            link.send(announcement);
+        }
+
+        @Override
+        public void write(long offset, ByteBuffer bytes) throws IOException {
+            link.sendContent(offset, bytes);
+        }
+
+        @Override
+        public void end(long size) throws IOException {
+            JobMessage unusedStored = link.ask(new JobMessage.FileEnd(size, ""), JobMessage.Done.class);
+        }
+    }
+
+    /** Returns for each copy its index among the files of the frozen job; -1 if the job no longer has the file. */
+    List<Integer> indexesIn(Examination frozen) {
+        return copies.stream()
+                .map(copy -> frozen.inventory().files().stream()
+                        .filter(file -> file.status().key().equals(copy.key())
+                                && frozen.files().get(file.index()) instanceof JobFile.Memory)
+                        .map(UsedFile::index)
+                        .findFirst()
+                        .orElse(-1))
+                .toList();
+    }
+
+    /** Sends the last changes of the files that the frozen job still has. */
+    void complete(Examination frozen) throws IOException {
+        List<Integer> indexes = indexesIn(frozen);
+        for (int i = 0; i < copies.size(); i++) {
+            if (indexes.get(i) >= 0) {
+                copies.get(i).memory().complete();
+            }
+        }
+    }
+
+    /** Returns the size of the files at the start of the rounds. */
+    long bytes() {
+        return copies.stream().mapToLong(Copy::bytes).sum();
+    }
+
+    @Override
+    public void close() {
+        copies.forEach(copy -> copy.memory().close());
+    }
+}

@@ -1,0 +1,131 @@
+package org.fulcrum.runtime.job.service;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.Handovers;
+import org.fulcrum.runtime.job.move.JobContext;
+import org.fulcrum.runtime.job.move.JobResume;
+import org.fulcrum.runtime.job.move.JobStorage;
+import org.fulcrum.runtime.job.move.MoveRecords;
+import org.fulcrum.runtime.job.move.StoreCleanup;
+import org.fulcrum.runtime.job.store.ImageDirectory;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.move.steps.MoveProgress;
+
+/** The stored jobs, as a real node handles them. */
+final class NodeJobStorage implements JobStorage {
+    /** A job has no process before its commit. So its move is listed under a number that is no pid. */
+    private static final int FIRST_MOVE_NUMBER = 1 << 23;
+
+    private final JobContext context;
+    private final Handovers handovers;
+    private final MoveRecords records;
+    private final Map<String, Integer> moveNumbers = new ConcurrentHashMap<>();
+    private final AtomicInteger count = new AtomicInteger();
+
+    NodeJobStorage(JobContext context, Handovers handovers, MoveRecords records) {
+        this.context = context;
+        this.handovers = handovers;
+        this.records = records;
+    }
+
+    @Override
+    public MoveResult resume(StoreEntry entry, ResumeOptions options) throws OperatorException {
+        int number = FIRST_MOVE_NUMBER + Math.floorMod(count.incrementAndGet(), FIRST_MOVE_NUMBER);
+        if (moveNumbers.putIfAbsent(entry.jobId(), number) != null) {
+            return new MoveResult.Refused(
+                    List.of(Obstacle.BUSY.blocker("job " + entry.jobId() + " is resuming already")));
+        }
+        MoveProgress progress = context.activities()
+                .beginJob(
+                        entry.jobId(),
+                        new ProcessKey(context.self(), number),
+                        Job.STORAGE,
+                        context.self(),
+                        options.cause(),
+                        MoveTiming.DEFAULT);
+        MoveResult result = new MoveResult.Ended();
+        try {
+            result = new JobResume(context, handovers, records, entry).resume(options, progress);
+        } catch (IOException | RuntimeException e) {
+            result = new MoveResult.Refused(List.of(reasonOf(e)));
+        } finally {
+            if (!result.succeeded()) {
+                context.activities().forget(progress);
+            }
+            progress.finish(result);
+            moveNumbers.remove(entry.jobId());
+        }
+        return result;
+    }
+
+    private static Reason reasonOf(Exception failure) {
+        return failure instanceof JobRefused refused
+                ? refused.reason()
+                : Obstacle.TARGET.blocker(Failures.describe(failure));
+    }
+
+    @Override
+    public void cancelResume(String jobId, String by, boolean isOperator) throws OperatorException {
+        String unusedTarget = context.activities().cancel(moveNumbers.getOrDefault(jobId, 0), by, isOperator);
+    }
+
+    @Override
+    public void end(StoreEntry entry, int signal) throws OperatorException {
+        if (entry.label().isEmpty()) { // anybody could have made such a directory, so it must not end a job of that id
+            change(entry, ImageDirectory::remove);
+            return;
+        }
+        Optional<Reason> failure;
+        try {
+            failure = new JobResume(context, handovers, records, entry).end(signal);
+        } catch (IOException | RuntimeException e) {
+            failure = Optional.of(reasonOf(e));
+        }
+        if (failure.isPresent()) {
+            throw new OperatorException(failure.get().code(), failure.get().text());
+        }
+    }
+
+    @Override
+    public void release(StoreEntry entry) throws OperatorException {
+        change(entry, directory -> {
+            if (!directory.change(entry.lease().orElseThrow(), ImageLease.STORED)) {
+                throw new IllegalStateException("its lease has just changed");
+            }
+        });
+    }
+
+    private void change(StoreEntry entry, Consumer<ImageDirectory> work) throws OperatorException {
+        try (UserAgent agent = context.agentOf(entry.user(), 0)) {
+            work.accept(context.store().open(agent, entry.name()));
+        } catch (IOException | RuntimeException e) {
+            throw new OperatorException(
+                    Obstacle.STORAGE.code(),
+                    "cannot change the image of job " + entry.jobId() + ": " + Failures.describe(e));
+        }
+    }
+
+    @Override
+    public List<String> tidy(List<StoreEntry> entries) throws IOException {
+        StoreCleanup cleanup = new StoreCleanup(context);
+        cleanup.tidyAll(entries, records);
+        return cleanup.reseal(entries);
+    }
+}

@@ -1,0 +1,190 @@
+package org.fulcrum.runtime.job.store;
+
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.input.file.TextFile;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.agent.WatchedThread;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.platform.JobUser;
+import org.fulcrum.runtime.security.SealKeys;
+
+/**
+ * The checkpoint directory. Each user may create directories in it, and each has one stored job. So the runtime trusts
+ * nothing here but a label with the right seal. Thread-safe.
+ */
+public final class JobStore {
+    private static final Pattern ENTRY_NAME = Pattern.compile("j-[a-z0-9]{1,40}-[0-9a-f]{8}");
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int MAX_READERS = 4;
+    private static final int MAX_ENTRIES = 100_000;
+    private static final int MAX_FILES = 100;
+    private static final int ALL_MAY_CREATE = 01777;
+
+    private final Path directory;
+    private final SealKeys.Source keys;
+
+    /** A thread that waits for a file server cannot be ended, so the number of these threads is limited. */
+    private final Semaphore readers = new Semaphore(MAX_READERS);
+
+    /** Prepares the use of a directory. Does not access it. */
+    public JobStore(Path directory, SealKeys.Source keys) {
+        this.directory = directory;
+        this.keys = keys;
+    }
+
+    /** Returns the path of the checkpoint directory. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** Returns the keys of the seal. */
+    public SealKeys keys() throws IOException {
+        return keys.get();
+    }
+
+    /** Returns the directory of one image, which may not exist yet. The agent must have the mounts of the node. */
+    public ImageDirectory open(UserAgent agent, String name) {
+        return new ImageDirectory(agent, directory + "/" + name);
+    }
+
+    /** Returns why the directory is not as it must be. Waits at most 10 s. */
+    public Optional<String> problem() {
+        try {
+            SealKeys unusedKeys = keys();
+            return withTimeout(() -> FileStatus.of(RUNTIME, directory + "/.")
+                            .filter(status -> (status.mode() & ALL_MAY_CREATE) == ALL_MAY_CREATE)
+                            .isPresent()
+                    ? Optional.empty()
+                    : Optional.of(directory + " must be a directory with the mode 1777; run `install -d -m 1777 "
+                            + directory + "`"));
+        } catch (IOException e) {
+            return Optional.of(Failures.describe(e));
+        }
+    }
+
+    /** Returns the entries of one job, or all entries if the id is empty. Waits at most 10 s. */
+    public List<StoreEntry> list(String jobId) throws IOException {
+        return withTimeout(() -> {
+            List<StoreEntry> entries = new ArrayList<>();
+            for (String name : namesIn(directory, MAX_ENTRIES, jobId.isEmpty() ? "j-" : jobId + "-")) {
+                if (ENTRY_NAME.matcher(name).matches()) {
+                    read(name).ifPresent(entries::add);
+                }
+            }
+            return entries;
+        });
+    }
+
+    private <T> T withTimeout(WatchedThread.Work<T> work) throws IOException {
+        FutureTask<T> task = new FutureTask<>(() -> {
+            try {
+                return work.run();
+            } finally {
+                readers.release();
+            }
+        });
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        try {
+            if (readers.tryAcquire(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+                Thread.ofPlatform().daemon().name("checkpoint directory").start(task);
+            }
+            return task.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException(
+                    "cannot read " + directory + ": "
+                            + (e.getCause() instanceof IOException cause
+                                    ? TextFile.cause(cause)
+                                    : Failures.describe(e)),
+                    e);
+        } catch (TimeoutException e) {
+            throw new IOException(directory + " does not answer within " + TIMEOUT.toSeconds() + " s", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the listing of " + directory + " was interrupted", e);
+        }
+    }
+
+    private static List<String> namesIn(Path path, int max, String prefix) throws IOException {
+        try (Stream<Path> entries = Files.list(path.resolve("."))) {
+            return entries.map(entry -> String.valueOf(entry.getFileName()))
+                    .filter(name -> name.startsWith(prefix))
+                    .limit(max)
+                    .toList();
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getCause());
+        }
+    }
+
+    /** A user may replace any name by a link or a pipe at any time. So all names are relative to an open directory. */
+    private Optional<StoreEntry> read(String name) throws IOException {
+        SealKeys known = keys();
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int fd = pool.add((int) RUNTIME.call(Nr.OPEN, directory + "/" + name, O_DIRECTORY_CLOEXEC | O_NOFOLLOW));
+            if (fd < 0) {
+                return Optional.empty();
+            }
+            FileStatus status = FileStatus.of(fd);
+            JobUser owner = new JobUser(status.uid(), status.gid(), List.of());
+            long millis = TimeUnit.NANOSECONDS.toMillis(status.modifiedNanos());
+            List<String> files = List.of();
+            try {
+                files = namesIn(Path.of("/proc/self/fd/" + fd), MAX_FILES, "");
+                Labels.Opened label = Labels.open(
+                        readLabel(pool.add((int) RUNTIME.call(
+                                Nr.OPENAT, fd, ImageDirectory.LABEL, O_NONBLOCK_CLOEXEC | O_NOFOLLOW | O_NOCTTY))),
+                        name,
+                        known);
+                // A file server may give the files of root to another user.
+                if (label.job().user().uid() != owner.uid()
+                        && label.job().user().uid() != 0) {
+                    throw new IOException("its directory belongs to another user");
+                }
+                return Optional.of(
+                        new StoreEntry(name, owner, millis, files, Optional.of(label.job()), "", label.keyId()));
+            } catch (IOException e) {
+                return Optional.of(
+                        new StoreEntry(name, owner, millis, files, Optional.empty(), Failures.describe(e), ""));
+            }
+        }
+    }
+
+    private static byte[] readLabel(int fd) throws IOException {
+        if (fd < 0) {
+            throw new IOException("its label cannot be opened: " + Errno.name(-fd));
+        }
+        ByteBuffer bytes =
+                struct((int) Math.min(Labels.MAX_BYTES, FileStatus.of(fd).size()));
+        long got = RUNTIME.call(Nr.PREAD64, fd, bytes, bytes.capacity(), 0);
+        if (got < 0) {
+            throw new IOException("its label cannot be read: " + Errno.name((int) -got));
+        }
+        return head(bytes, (int) got);
+    }
+}

@@ -1,0 +1,51 @@
+package org.fulcrum.runtime.job.store;
+
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.platform.JobUser;
+
+/**
+ * A directory in the checkpoint directory, as one node has seen it.
+ *
+ * @param name the id of the hibernation, which begins with the id of the job
+ * @param owner the user and the group of the directory
+ * @param files the names in the directory
+ * @param problem why the label cannot be used; empty if it can
+ * @param keyId the id of the key under which the label is sealed
+ */
+public record StoreEntry(
+        String name,
+        JobUser owner,
+        long changedMillis,
+        List<String> files,
+        Optional<StoredJob> label,
+        String problem,
+        String keyId) {
+    /** Returns the id of the job. */
+    public String jobId() {
+        return name.substring(0, name.lastIndexOf('-'));
+    }
+
+    /** Returns the lease. */
+    public Optional<ImageLease> lease() {
+        return files.stream().flatMap(file -> ImageLease.parse(file).stream()).findFirst();
+    }
+
+    /** Returns the user with whose rights the directory is changed. */
+    public JobUser user() {
+        return label.map(StoredJob::user).orElse(owner);
+    }
+
+    /** Returns whether the entry stands for a job that no node is known to have. */
+    public boolean isJob() {
+        return lease().filter(lease -> lease.stage() != ImageLease.Stage.DRAFT)
+                .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED || files.contains(ImageDirectory.LABEL))
+                .isPresent();
+    }
+
+    /** Returns whether the old home has not finished its work here. */
+    public boolean isUnconfirmed() {
+        return files.contains(ImageDirectory.UNCONFIRMED) || lease().isEmpty();
+    }
+}

@@ -1,0 +1,50 @@
+package org.fulcrum.runtime.job.store;
+
+import java.util.List;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.platform.JobUser;
+import org.fulcrum.runtime.platform.Numbered;
+
+/**
+ * The label of an image: all that a node must know before it reads the image.
+ *
+ * @param job as its last home saw it
+ * @param accountGroups those of the user's groups that the user's account had, too
+ * @param processor the features that the job may use, as words of /proc/cpuinfo
+ * @param withheld the features that its environment keeps it from using
+ * @param resumesAutomatically whether the job continues as soon as a node has room
+ * @param node the last home
+ * @param release the release that has written the image; only for people
+ */
+public record StoredJob(
+        @Numbered(1) Job job,
+        @Numbered(2) JobUser user,
+        @Numbered(3) List<Integer> accountGroups,
+        @Numbered(4) Terms terms,
+        @Numbered(5) List<String> processor,
+        @Numbered(6) List<String> withheld,
+        @Numbered(7) long memoryBytes,
+        @Numbered(8) boolean resumesAutomatically,
+        @Numbered(9) long storedMillis,
+        @Numbered(10) String node,
+        @Numbered(value = 11, optional = true) String release,
+        @Numbered(12) Seal seal) {
+    /** The {@link ProcessTerms} of the job. */
+    public record Terms(
+            @Numbered(1) ProcessTerms.Kind kind,
+            @Numbered(2) boolean automatic,
+            @Numbered(3) boolean otherSites) {}
+
+    /**
+     * What opens the file of an image.
+     *
+     * @param key seals only this file
+     * @param descriptionHash SHA-256 of the description, from which root takes limits and mounts. So a revoked node
+     *     cannot change the description, even if it has known the key
+     */
+    public record Seal(
+            @Numbered(1) byte[] key,
+            @Numbered(2) long fileBytes,
+            @Numbered(3) byte[] descriptionHash) {}
+}

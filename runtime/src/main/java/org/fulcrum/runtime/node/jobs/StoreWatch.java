@@ -1,0 +1,204 @@
+package org.fulcrum.runtime.node.jobs;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.security.Caller;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that lists the checkpoint directory. Each node finishes its own interrupted work there. The node with the
+ * first name also resumes the jobs that wait for room, reports old jobs, and answers consoles. Thread-safe.
+ */
+public final class StoreWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
+    private static final Duration QUICK = Duration.ofSeconds(2);
+    private static final Duration SLOW = Duration.ofSeconds(60);
+
+    /** A listing counts as current for this time. */
+    private static final Duration FRESH = Duration.ofSeconds(10);
+
+    /** Min time between two listings, as a multiple of the time of one listing. */
+    private static final int SLEEP_PER_WORK = 20;
+
+    private static final int MAX_IN_FLIGHT = 8;
+
+    private final StoredJobs jobs;
+    private final Supplier<List<JobTargets.Candidate>> openNodes;
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("stored jobs").unstarted(this::run);
+    private final Map<String, Retry> retries = new ConcurrentHashMap<>();
+    private final Set<String> resuming = ConcurrentHashMap.newKeySet();
+    private final Set<String> reported = new HashSet<>();
+    private volatile Listing latest = new Listing(Map.of(), System.nanoTime() - SLOW.toNanos());
+    private volatile List<StoreEntry> forConsoles = List.of();
+    private volatile boolean isWanted = true;
+    private volatile boolean closed;
+    private String lastFailure = "";
+
+    /** The stored jobs by their ids, with the times at which they were stored. */
+    private record Listing(Map<String, Long> millisByJob, long atNanos) {}
+
+    private record Retry(long dueNanos, Duration pause) {}
+
+    StoreWatch(StoredJobs jobs, Supplier<List<JobTargets.Candidate>> openNodes) {
+        this.jobs = jobs;
+        this.openNodes = openNodes;
+    }
+
+    void start() {
+        if (jobs.store().isPresent()) {
+            thread.start();
+        }
+    }
+
+    /** Answers from the latest listing, and asks for a new one. */
+    boolean isStored(String jobId) {
+        isWanted = true;
+        Listing listing = latest;
+        return listing.millisByJob.containsKey(jobId) && System.nanoTime() - listing.atNanos < FRESH.toNanos();
+    }
+
+    /** Returns the stored jobs of the latest listing, if this node is the first one. Does not wait. */
+    List<JobRow> rows(Visibility view) {
+        return jobs.rowsOf(forConsoles, view);
+    }
+
+    /** Returns the number of stored jobs, at most 60 s ago. */
+    public int count() {
+        return latest.millisByJob.size();
+    }
+
+    /** Returns for how long the oldest job has been stored; 0 without jobs. */
+    public double oldestSeconds() {
+        long now = System.currentTimeMillis();
+        return (now - latest.millisByJob.values().stream().min(Long::compare).orElse(now)) / 1e3;
+    }
+
+    private void run() {
+        while (!closed) {
+            long startNanos = System.nanoTime();
+            try {
+                boolean isFirst =
+                        jobs.site().storingNodes().stream().sorted().findFirst().equals(Optional.of(jobs.self()));
+                if (isFirst || isWanted || startNanos - latest.atNanos >= SLOW.toNanos()) {
+                    isWanted = false;
+                    check(isFirst);
+                }
+                lastFailure = "";
+            } catch (OperatorException | IOException | RuntimeException e) {
+                report(Failures.describe(e));
+            }
+            LockSupport.parkNanos(
+                    Math.clamp(SLEEP_PER_WORK * (System.nanoTime() - startNanos), QUICK.toNanos(), SLOW.toNanos()));
+        }
+    }
+
+    private void report(String failure) {
+        if (!failure.equals(lastFailure)) {
+            LOG.warn(LogEvent.FILE_ERROR, "checking the stored jobs failed, trying again: {}", failure);
+        }
+        lastFailure = failure;
+    }
+
+    private void check(boolean isFirst) throws OperatorException, IOException {
+        List<StoreEntry> entries = jobs.entries("");
+        List<StoreEntry> stored = entries.stream()
+                .filter(StoreEntry::isJob)
+                .sorted(Comparator.comparingLong(StoredJobs::storedMillis))
+                .toList();
+        latest = new Listing(
+                stored.stream().collect(Collectors.toMap(StoreEntry::jobId, StoredJobs::storedMillis, Math::min)),
+                System.nanoTime());
+        forConsoles = isFirst ? stored : List.of();
+        retries.keySet().retainAll(latest.millisByJob.keySet());
+        reported.retainAll(latest.millisByJob.keySet());
+        if (isFirst) {
+            stored.stream()
+                    .filter(StoredJobs::isOverdue)
+                    .filter(entry -> reported.add(entry.jobId()))
+                    .forEach(entry -> LOG.warn(
+                            LogEvent.JOB_STORED_LONG,
+                            "job {} of user {} has been stored for more than 30 days; resume it, or end it with `fulcrum kill`",
+                            entry.jobId(),
+                            entry.user().uid()));
+            stored.stream().filter(this::isDue).forEach(this::startResume);
+        }
+        jobs.moves().storage().tidy(entries).stream().findFirst().ifPresent(this::report);
+    }
+
+    private boolean isDue(StoreEntry entry) {
+        Retry retry = retries.get(entry.jobId());
+        return entry.label().filter(StoredJob::resumesAutomatically).isPresent()
+                && entry.lease()
+                        .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED)
+                        .isPresent()
+                && (retry == null || System.nanoTime() - retry.dueNanos >= 0);
+    }
+
+    /** Asks only nodes that have reported enough memory, because a full cluster may have many waiting jobs. */
+    private void startResume(StoreEntry entry) {
+        long bytes = entry.label().orElseThrow().memoryBytes();
+        Set<String> roomy = openNodes.get().stream()
+                .filter(node -> !node.isSilent() && node.reading().memoryAvailableBytes() > bytes)
+                .map(JobTargets.Candidate::name)
+                .collect(Collectors.toSet());
+        if (!roomy.isEmpty() && !closed && resuming.size() < MAX_IN_FLIGHT && resuming.add(entry.jobId())) {
+            Thread.ofPlatform().daemon().name("resume " + entry.jobId()).start(() -> resume(entry, roomy));
+        }
+    }
+
+    private void resume(StoreEntry entry, Set<String> nodes) {
+        String id = entry.jobId();
+        boolean passes = false;
+        try {
+            MoveResult result = jobs.resumeOnBest(
+                    entry,
+                    new JobRequest.Resume(id, JobMover.BEST, false, false),
+                    Caller.runtimeOf(jobs.self()),
+                    nodes::contains);
+            passes = result instanceof MoveResult.Refused(List<Reason> reasons)
+                    && reasons.stream()
+                            .allMatch(reason -> JobMover.isPassing(reason) || Finding.NO_MEMORY.causes(reason));
+            if (result.succeeded()) {
+                LockSupport.unpark(thread);
+                return;
+            }
+        } catch (OperatorException | RuntimeException e) {
+            LOG.debug("job {} stays stored", id, e);
+        } finally {
+            resuming.remove(id);
+        }
+        Retry last = retries.get(id);
+        Duration pause = last == null || passes ? QUICK : Collections.min(List.of(last.pause.multipliedBy(2), SLOW));
+        retries.put(id, new Retry(System.nanoTime() + pause.toNanos(), pause));
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        LockSupport.unpark(thread);
+    }
+}

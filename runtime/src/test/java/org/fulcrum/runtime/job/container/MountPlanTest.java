@@ -1,0 +1,58 @@
+package org.fulcrum.runtime.job.container;
+
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_RDONLY;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MountPlanTest {
+    private static final String JOB = """
+        1 0 8:1 / / rw - ext4 /dev/a rw
+        2 1 0:5 /export /home rw,nosuid shared:1 - nfs4 server:/export rw
+        3 1 0:6 / /proc rw - proc proc rw
+        """;
+    private static final String ROOT = "11 10 8:1 / / ro - ext4 /dev/a rw\n";
+
+    @Test
+    void planLeavesOutCoveredMountsAndThoseThatComeWithTheirParent() {
+        MountPlan plan = new MountPlan(ROOT + """
+        12 11 0:5 /export /home ro,nosuid - nfs4 server:/export rw
+        13 11 0:6 / /proc ro - proc proc rw
+        14 13 0:7 / /proc rw - proc proc rw
+        15 14 0:7 /sys /proc/sys ro - proc proc rw
+        16 11 0:5 /export/my\\040work /mnt rw,nosuid - nfs4 server:/export rw
+        17 11 0:8 / /tmp rw - tmpfs tmpfs rw,size=4k,uid=5
+        """, JOB);
+        assertEquals(
+                List.of(
+                        new Container.Mount(Container.Kind.BIND, "", "", MS_RDONLY, MS_RDONLY),
+                        new Container.Mount(Container.Kind.PROC, "/proc", "", 0, 0),
+                        new Container.Mount(Container.Kind.INNER_BIND, "/proc/sys", "/proc/sys", MS_RDONLY, 0),
+                        new Container.Mount(Container.Kind.BIND, "/mnt", "/home/my work", MS_NOSUID, 0),
+                        new Container.Mount(Container.Kind.TMPFS, "/tmp", "size=4k", 0, 0)),
+                plan.mounts());
+        assertEquals("/home/a", MountPlan.sourceOf(plan.mountOf(12).orElseThrow(), "/home/a"));
+        assertEquals("/home/my work/a", MountPlan.sourceOf(plan.mountOf(16).orElseThrow(), "/mnt/a"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0:9 / /mnt ro - fuse.squashfuse image ro",
+                "0:5 /other /mnt rw - nfs4 server:/other rw",
+                "8:1 /tmp/passwd//deleted /mnt rw - ext4 /dev/a rw",
+                "8:1 /home/covered /mnt rw - ext4 /dev/a rw"
+            })
+    void mountThatTheJobCannotReachIsRefused(String line) {
+        assertTrue(String.valueOf(
+                        assertThrows(IllegalArgumentException.class, () -> new MountPlan(ROOT + "12 11 " + line, JOB))
+                                .getMessage())
+                .endsWith("at /mnt/"));
+    }
+}
