@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -163,6 +164,10 @@ public final class ActivityModel {
     /** Returns the progress or the result of a move. Adds the reason if a node ordered the move automatically. */
     private static String detail(Activity activity) {
         String state = activity.result().map(Formats::result).orElseGet(() -> MoveProgress.text(activity));
+        if (activity.job().isPresent()
+                && List.of(activity.from(), activity.to()).contains(MoveCost.STORAGE)) {
+            return (activity.to().equals(MoveCost.STORAGE) ? "hibernation; " : "resume; ") + state;
+        }
         if (activity.job().isPresent()) {
             return "new home; " + state;
         }
