@@ -54,7 +54,15 @@ class UpgradeTest {
 
     @BeforeEach
     void startOldRelease() {
-        NODES.forEach(this::stop);
+        for (String node : NODES) {
+            lab.exec(
+                            node,
+                            "sed",
+                            "-i",
+                            "/^checkpoint/d",
+                            stop(node).configFile().toString())
+                    .requireSuccess();
+        }
         lab.exec(
                         "n1",
                         "sh",
@@ -128,6 +136,8 @@ class UpgradeTest {
         CalledJob ofNewCaller = new CalledJob("n1", "first");
         CalledJob ofOldCaller = new CalledJob("n3", "second");
         CalledJob staying = new CalledJob("n1", "third");
+        CalledJob movingAgain = new CalledJob("n1", "fourth");
+        movingAgain.migrate("n2").requireSuccess();
         ofNewCaller.migrate("n2").requireSuccess();
         ofOldCaller.migrate("n2").requireSuccess();
 
@@ -142,6 +152,8 @@ class UpgradeTest {
 
         upgrade("n2");
         ofOldCaller.assertEndsOn("n2");
+        movingAgain.migrate("n1").requireSuccess();
+        movingAgain.assertEndsOn("n1");
         staying.migrate("best").requireSuccess();
         staying.assertEndsOn("n2");
     }

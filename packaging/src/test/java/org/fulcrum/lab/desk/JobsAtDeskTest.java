@@ -302,6 +302,7 @@ class JobsAtDeskTest {
         try (Lab lab = Lab.up("t-store-desk", 2);
                 ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
             String pool = "#job-" + start(lab, "n2", "pool", POOL);
+            console.read(pool, "4 processes");
             console.type(pool, "I");
 
             console.press("#job-hibernate");

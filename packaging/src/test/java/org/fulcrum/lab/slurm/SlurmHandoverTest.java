@@ -103,6 +103,9 @@ class SlurmHandoverTest {
                 "/usr/bin/python3 -c 'import multiprocessing as m, os, time; table = b\"x\" * (30 << 20); p = m.Pool(3); open(\"ready\", \"w\")\n"
                         + "while not os.path.exists(\"go\"): time.sleep(0.05)\nlast = b\"y\" * (100 << 20); print(p.map_async(abs, range(3)).get(20))'";
         try (BatchJob job = new BatchJob(lab, "--mem 200M", pool)) {
+            assertTrue(lab.exec("n1", "fulcrum", "hibernate", "slurm/" + job.id())
+                    .errors()
+                    .contains("cannot hibernate"));
             job.migrate("n2").requireSuccess();
 
             job.resume();

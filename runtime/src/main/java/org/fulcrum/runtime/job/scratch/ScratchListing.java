@@ -88,7 +88,6 @@ public final class ScratchListing {
 
     /** Returns the entry for a path, without a digest of its bytes. */
     public static ScratchEntry entryOf(UserAgent agent, String path, String place, FileStatus status) {
-
         boolean hasAttributes = status.type() == S_IFREG || status.type() == S_IFDIR;
         return new ScratchEntry(
                 path,

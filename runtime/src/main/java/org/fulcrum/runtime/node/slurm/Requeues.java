@@ -100,7 +100,6 @@ public final class Requeues implements JobTransport, AutoCloseable {
 
     @Override
     public Predicate<String> possibleHomes(Job job) throws OperatorException {
-
         try {
             RequeueCheck check = check(job);
             Set<String> names = check.nodesWithRoom(context.self()).keySet();
@@ -152,7 +151,6 @@ public final class Requeues implements JobTransport, AutoCloseable {
     @Override
     public MoveResult move(Job job, String node, JobMoves.Options options, Consumer<Reason> warnings)
             throws OperatorException {
-
         Optional<String> exhausted = failures.obstacle(job.id()).filter(_ -> options.cause() != MoveCause.ORDER);
         if (exhausted.isPresent()) {
             return new MoveResult.Refused(List.of(blocker(RequeueCheck.refusal(job, exhausted.get()))));
