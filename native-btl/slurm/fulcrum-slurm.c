@@ -6,15 +6,14 @@
  *   fulcrum-slurm INTERPRETER SCRIPT [ARGS...]  in the first line of a batch script: the proxy (proxy.h)
  */
 #define _GNU_SOURCE
-#include <glob.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../self/conversation.h"
+#include "leaving.h"
 #include "proxy.h"
 
 /* The node itself waits 10 s for its guests. */
@@ -41,20 +40,6 @@ static int make_room(void)
 	return EXIT_SUCCESS;
 }
 
-/* Searches the control groups that InterimGroup.java creates. So the answer is also right while the runtime is down. */
-static int find_leaving_job(void)
-{
-	const char *uid = getenv("SLURM_JOB_UID");
-	struct stat namespace = {0};
-	char pattern[128];
-	glob_t found;
-
-	stat("/proc/self/ns/pid", &namespace);
-	snprintf(pattern, sizeof(pattern), "/sys/fs/cgroup/{,*/}fulcrum-slurm-%lu-%lu-*", (unsigned long)namespace.st_ino,
-		 uid == NULL ? getuid() : strtoul(uid, NULL, 10));
-	return glob(pattern, GLOB_BRACE, NULL, &found) == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
-
 /*
  * sbatch passes on the variables of the job that has called it. With them, the node would count this job as a part of
  * that one. The node reads the variables of the last execve(2).
@@ -73,10 +58,10 @@ int main(int argc, char **argv)
 	if (argc == 1 && getenv("SLURM_JOB_ID") != NULL)
 		return make_room();
 	if (argc == 2 && strcmp(argv[1], "leaving") == 0)
-		return find_leaving_job();
+		return leaving_guards_epilog() ? EXIT_SUCCESS : EXIT_FAILURE;
 	if (argc >= 3 && argv[1][0] == '/') {
 		drop_marks_of_submitter(argv);
-		proxy_run(argv[1], argv + 2);
+		proxy_run(argv);
 	}
 	fputs("usage: fulcrum-slurm leaving\n"
 	      "Succeeds while Fulcrum moves a job of the user away from this node. Use this in Slurm's Epilog.\n"

@@ -18,10 +18,12 @@
 
 #include "../keeper/signals.h"
 #include "../self/conversation.h"
+#include "leaving.h"
+#include "ticket.h"
 #include "witness.h"
 
-/* Fulcrum requeues a job into a reservation with this prefix and the job's id in Fulcrum. */
-#define RESERVATION_PREFIX "fulcrum-j-"
+/* BatchProxy.java finds the proxy of a job by this variable. */
+#define AWAITED_JOB "FULCRUM_AWAITED_JOB"
 
 enum { LAUNCHER_WORDS = 5, POLL_MILLIS = 250, ANSWER_TIMEOUT_MILLIS = 20000, ARRIVAL_TIMEOUT_SECONDS = 1800 };
 enum { EXIT_CANNOT_EXECUTE = 126 };
@@ -176,10 +178,17 @@ static time_t now_seconds(void)
 static __attribute__((noreturn)) void follow_moved_job(int signals, const char *id)
 {
 	time_t last_news = now_seconds();
+	bool has_arrived = false;
 
 	for (;;) {
 		struct job_state state = ask_node(id);
 
+		/* Not before the arrival, because a stored job resumes only if its output is unchanged. */
+		if (!has_arrived && (state.pid > 0 || state.has_ended)) {
+			has_arrived = true;
+			fprintf(stderr, "fulcrum: the job has continued on %s; Slurm's line about its requeue is no error\n",
+				getenv("SLURMD_NODENAME") ?: "this node");
+		}
 		if (state.has_ended && state.exit_status >= 0)
 			exit(state.exit_status);
 		if (state.has_ended)
@@ -195,28 +204,51 @@ static __attribute__((noreturn)) void follow_moved_job(int signals, const char *
 	}
 }
 
-void proxy_run(char *interpreter, char **words)
+/* The processes of a job that is stored are killed before its requeue. Returns if the job stays, and was really killed. */
+static void await_requeue(int signals)
 {
-	const char *reservation = getenv("SLURM_JOB_RESERVATION") ?: "";
-	bool has_moved = strncmp(reservation, RESERVATION_PREFIX, strlen(RESERVATION_PREFIX)) == 0;
+	while (leaving_has_begun())
+		if (poll(&(struct pollfd){signals, POLLIN, 0}, 1, POLL_MILLIS) > 0)
+			pass_on_signal(signals, 0);
+}
+
+/* Returns the job to wait for, or NULL. The node reads the variables of the last execve(2). */
+static const char *awaited_job(char **argv)
+{
+	const char *id = getenv(AWAITED_JOB);
+
+	if (id == NULL && (id = ticket_awaited_job()) != NULL) {
+		setenv(AWAITED_JOB, id, 1);
+		execv("/proc/self/exe", argv);
+	}
+	return id;
+}
+
+void proxy_run(char **argv)
+{
+	bool is_batch_task = atoi(getenv("SLURM_TASK_PID") ?: "0") == getpid();
+	const char *id = is_batch_task ? awaited_job(argv) : NULL;
 	sigset_t all;
 	pid_t script;
-	int signals;
+	int signals, status;
 
-	prepare_command(interpreter, words);
-	if (!has_moved && atoi(getenv("SLURM_TASK_PID") ?: "0") != getpid())
+	prepare_command(argv[1], argv + 2);
+	if (!is_batch_task)
 		start_unmanaged(); /* the script has started itself again */
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, &original_mask);
-	script = witness_start(has_moved ? NULL : start_script);
+	script = witness_start(id != NULL ? NULL : start_script);
 	signals = signalfd(-1, &all, SFD_CLOEXEC);
 	prctl(PR_SET_NAME, "fulcrum-slurm"); /* BatchProxy.java searches this name */
-	if (has_moved)
-		follow_moved_job(signals, strchr(reservation, '-') + 1);
+	if (id != NULL)
+		follow_moved_job(signals, id);
 	if (script < 0) {
 		sigprocmask(SIG_SETMASK, &original_mask, NULL);
 		start_unmanaged();
 	}
 	follow(signals, script);
-	end_like(witness_status(!is_leaving(script)));
+	status = witness_status(!is_leaving(script));
+	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
+		await_requeue(signals);
+	end_like(status);
 }

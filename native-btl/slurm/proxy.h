@@ -7,7 +7,7 @@
 #ifndef FULCRUM_PROXY_H
 #define FULCRUM_PROXY_H
 
-/* interpreter is the script's original first line without "#!". words has the script and its arguments. */
-__attribute__((noreturn)) void proxy_run(char *interpreter, char **words);
+/* argv has the proxy, the script's original first line without "#!", the script, and its arguments. */
+__attribute__((noreturn)) void proxy_run(char **argv);
 
 #endif

@@ -167,6 +167,7 @@ up() {
   [ -z "$debian" ] || "$here/debian-root.sh" >"$state/debian-root"
   [ -z "$slurm" ] || prepare_slurm
   copy_programs
+  start_power_switch
   if starts_runtimes; then make_keys; fi
   write_hosts
   make_bridge
@@ -268,6 +269,7 @@ main() {
     desk) desk "$@" ;;
     off) locked switch_off "$@" ;;
     on) locked switch_on "$@" ;;
+    serve-reboots) serve_reboots ;;
     status) status "$@" ;;
     down) locked sweep ;;
     is-up) is_up ;;

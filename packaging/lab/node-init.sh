@@ -29,10 +29,17 @@ if [ -e "$slurm/environment" ]; then
   # shellcheck source=/dev/null
   source "$slurm/environment"
   private_directory "$slurm/spool" mode=755
-  munged --force --key-file "$slurm/munge.key" --socket /tmp/munge.socket --pid-file /tmp/munge.pid \
+  munged --force --key-file "$slurm/munge.key" --socket /run/fulcrum/munge.socket --pid-file /tmp/munge.pid \
     --log-file "$state/munge.log" --seed-file /tmp/munge.seed
   [ "$node" != "$(cat "$slurm/controller")" ] || slurmctld -L "$state/slurmctld.log"
-  slurmd -b -L "$state/slurmd.log" -d "$(command -v slurmstepd)"
+  (
+    if [ -e /sys/fs/cgroup/cgroup.controllers ]; then # as systemd starts a service
+      mkdir -p "/sys/fs/cgroup/system.slice/${node}_slurmd"
+      echo 0 >"/sys/fs/cgroup/system.slice/${node}_slurmd/cgroup.procs"
+      export INVOCATION_ID=lab
+    fi
+    exec slurmd -b -L "$state/slurmd.log" -d "$(command -v slurmstepd)"
+  )
 fi </dev/null
 
 # Open MPI uses this server to start programs on this node.

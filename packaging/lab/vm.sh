@@ -3,7 +3,9 @@
 #
 #   vm.sh prepare                     downloads the kernel and installs the required packages, once
 #   vm.sh start NODE-DIRECTORY NAME   starts a machine in the caller's network; prints the pids of its two processes
+#   vm.sh run DIRECTORY               runs DIRECTORY/script in a machine with cgroup v2, and ends with its status
 #   vm.sh debian LAB-DIRECTORY ADDRESS   runs a stock Debian on the bridge of a lab; root logs in with LAB-DIRECTORY/vm/key
+#   vm.sh boot DISK TAP QEMU-OPTIONS…    boots a disk with systemd; the console goes to DISK.log
 #
 # The processor is emulated, because machines for continuous integration often cannot run virtual machines. The emulated
 # processor is about ten times slower, and has fewer features than all processors of today.
@@ -15,7 +17,7 @@ readonly here
 readonly boot=${here%/*}/target/vm # kernel and initrd
 readonly memory_mib=1536
 readonly packages=(qemu-system-x86 busybox-static cpio kmod e2fsprogs)
-readonly modules=(virtio_pci virtio_net virtio_blk virtiofs nfsv4 nfsd)
+readonly modules=(virtio_pci virtio_net virtio_blk virtiofs nfsv4 nfsd veth bridge)
 readonly socket_seconds=30
 readonly kernel_options='console=ttyS0 quiet panic=-1 mitigations=off tsc=reliable'
 readonly emulation=(-accel 'tcg,thread=multi' -cpu "max,-avx2,-bmi2,-mpx,-erms${FULCRUM_LAB_VM_LACKS:+,-$FULCRUM_LAB_VM_LACKS}" -m "$memory_mib" -kernel "$boot/kernel"
@@ -57,8 +59,9 @@ gather_modules() { # FROM TO
   done
 }
 
-start() { # NODE-DIRECTORY NAME
-  local files=$1/files.sock deadline=$((SECONDS + socket_seconds)) server
+# Starts the server for the files of this machine, and sets the options with which qemu reaches it.
+serve_files() { # DIRECTORY MEMORY-MIB
+  local files=$1/files.sock deadline=$((SECONDS + socket_seconds))
   # The server has its own mounts, because it writes below /run. It serves the files that are mounted now.
   setsid unshare --mount sh -c 'mount -t tmpfs tmpfs /run && exec "$@"' - \
     /usr/lib/qemu/virtiofsd --socket-path="$files" -o source=/ -o sandbox=chroot -o cache=auto \
@@ -68,14 +71,36 @@ start() { # NODE-DIRECTORY NAME
     kill -0 "$server" && [ "$SECONDS" -lt "$deadline" ] || { tail -n 3 "$1/files.log" >&2; exit 1; }
     sleep 0.05
   done
-  setsid qemu-system-x86_64 "${emulation[@]}" -smp 2 \
-    -object "memory-backend-memfd,id=memory,size=${memory_mib}M,share=on" -numa node,memdev=memory \
+  with_files=(-smp 2 -m "$2" -object "memory-backend-memfd,id=memory,size=$2M,share=on" -numa 'node,memdev=memory'
+    -chardev "socket,id=files,path=$files" -device 'vhost-user-fs-pci,chardev=files,tag=root')
+}
+
+start() { # NODE-DIRECTORY NAME
+  serve_files "$1" "$memory_mib"
+  setsid qemu-system-x86_64 "${emulation[@]}" "${with_files[@]}" \
     -append "$kernel_options fulcrum.start=$here/vm-node.sh fulcrum.node=$1 fulcrum.name=$2" \
-    -chardev "socket,id=files,path=$files" -device vhost-user-fs-pci,chardev=files,tag=root \
     -netdev "tap,id=net,ifname=to-$2,script=no,downscript=no" \
     -device "virtio-net-pci,netdev=net,mac=52:54:00:00:00:$(printf %02x "${2#n}")" \
     -serial "file:$1/console.log" >"$1/machine.log" 2>&1 </dev/null &
   echo "$! $server"
+}
+
+# The machine has no network. DIRECTORY must not be in /tmp, because the machine has its own.
+run() { # DIRECTORY
+  serve_files "$1" $((2 * memory_mib))
+  qemu-system-x86_64 "${emulation[@]}" "${with_files[@]}" -nic none -serial "file:$1/console.log" \
+    -append "$kernel_options fulcrum.start=$here/vm-node.sh fulcrum.node=$1" </dev/null
+  kill "$server" 2>/dev/null || true
+  cat "$1/output"
+  exit "$(cat "$1/status")"
+}
+
+boot() { # DISK TAP QEMU-OPTIONS…
+  exec qemu-system-x86_64 "${emulation[@]}" \
+    -append "$kernel_options fulcrum.disk systemd.wants=systemd-networkd.service" \
+    -drive "file=$1,format=raw,if=virtio,cache=unsafe" -serial "file:$1.log" \
+    -netdev "tap,id=net,ifname=$2,script=no,downscript=no" \
+    -device "virtio-net-pci,netdev=net,mac=52:54:00:00:01:$(printf %02x $(($(cksum <<<"$2" | cut -d ' ' -f 1) % 256)))" "${@:3}"
 }
 
 # Unlike a lab node, this machine has a disk of its own, and boots into systemd.
@@ -93,16 +118,14 @@ debian() { # LAB-DIRECTORY ADDRESS
   mke2fs -q -t ext4 -d "$work/root" "$work/disk" 2G
   rm -rf "$work/root"
   nsenter --target "$bridge" --net sh -c 'ip tuntap add to-vm mode tap && ip link set to-vm master br0 up'
-  exec nsenter --target "$bridge" --net qemu-system-x86_64 "${emulation[@]}" \
-    -append "$kernel_options fulcrum.disk systemd.wants=systemd-networkd.service" \
-    -drive "file=$work/disk,format=raw,if=virtio,cache=unsafe" \
-    -netdev tap,id=net,ifname=to-vm,script=no,downscript=no -device virtio-net-pci,netdev=net \
-    -serial "file:$work/console.log"
+  exec nsenter --target "$bridge" --net "$here/vm.sh" boot "$work/disk" to-vm
 }
 
 case ${1:-} in
   prepare) prepare ;;
   start) start "$2" "$3" ;;
+  run) run "$2" ;;
+  boot) boot "${@:2}" ;;
   debian) debian "$2" "$3" ;;
-  *) sed -n '4,6s/^# *//p' "${BASH_SOURCE[0]}" >&2 && exit 2 ;;
+  *) sed -n '4,8s/^# *//p' "${BASH_SOURCE[0]}" >&2 && exit 2 ;;
 esac

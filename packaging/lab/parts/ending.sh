@@ -54,6 +54,7 @@ all_have_ended() {
 # interfaces.
 sweep() {
   end_guard
+  end_power_switch
   ending_shown=$SECONDS
   until_deadline "$end_seconds" all_have_ended ||
     die 1 "these processes do not end: $( (saved_processes; marked) | xargs)"

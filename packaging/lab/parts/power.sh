@@ -65,3 +65,36 @@ switch_on() { # NODE
   fi
   say "$node is on"
 }
+
+# Creates lab-reboot, with which root on a node cuts that node's power and boots it. Slurm's controller saves its state
+# first, because after a crash it would start jobs again that have ended in its last seconds.
+start_power_switch() {
+  mkfifo -m 600 "$state/reboots"
+  cat >"$state/bin/lab-reboot" <<TEXT
+#!/bin/sh
+if pid=\$(cat /tmp/slurmctld.pid 2>/dev/null) && kill "\$pid"; then
+  while kill -0 "\$pid" 2>/dev/null; do sleep 0.1; done
+fi
+hostname >"$state/reboots"
+TEXT
+  chmod +x "$state/bin/lab-reboot"
+  setsid "$here/lab.sh" --name "$lab" serve-reboots </dev/null >>"$state/lab.log" 2>&1 9>&- &
+  remember "$state/power-switch" $!
+  disown
+}
+
+end_power_switch() {
+  local switch
+  switch=$(recall "$state/power-switch") || return 0
+  kill -9 -- "-$switch" 2>/dev/null || true
+}
+
+# The file reboot-seconds, if it exists, has the time for which a node stays off.
+serve_reboots() {
+  local node
+  exec 8<>"$state/reboots"
+  while read -r node <&8; do
+    { "$here/lab.sh" --name "$lab" off "$node" && sleep "$(cat "$state/reboot-seconds" 2>/dev/null || echo 0)" &&
+      "$here/lab.sh" --name "$lab" on "$node"; } 8>&- &
+  done
+}

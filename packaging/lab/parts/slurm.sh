@@ -6,11 +6,24 @@ has_slurm() { [ -e "$state/slurm/environment" ]; }
 # Slurm names its control groups after the nodes, and all labs have the same names.
 require_room_for_slurm() {
   local other
-  [ -d /sys/fs/cgroup/freezer ] || die 78 '--slurm requires cgroup v1; boot with systemd.unified_cgroup_hierarchy=0'
   for other in "$labs"/*/slurm; do
     [ ! -d "$other" ] || die 1 "only one lab can have Slurm; end the lab '$(basename "${other%/*}")' first"
   done
   mkdir "$state/slurm"
+}
+
+# Prints cgroup.conf. With cgroup v2, slurmd would ask systemd for its groups, but the nodes have no systemd.
+prepare_slurm_groups() {
+  local root=/sys/fs/cgroup
+  printf '%s\n' ConstrainCores=yes ConstrainRAMSpace=yes
+  if [ -e "$root/cgroup.controllers" ]; then
+    mkdir -p "$root/system.slice"
+    echo '+cpuset +cpu +memory' | tee "$root/cgroup.subtree_control" >"$root/system.slice/cgroup.subtree_control" ||
+      die 78 '--slurm requires the controllers cpuset, cpu and memory of cgroup v2'
+    printf '%s\n' CgroupPlugin=cgroup/v2 IgnoreSystemd=yes
+  else
+    echo CgroupPlugin=cgroup/v1
+  fi
 }
 
 prepare_slurm() {
@@ -21,13 +34,13 @@ prepare_slurm() {
   last=$(node_names | tail -n 1)
   echo "$last" >"$directory/controller"
   (umask 077 && head -c 128 /dev/urandom >"$directory/munge.key")
-  printf '%s\n' CgroupPlugin=cgroup/v1 ConstrainCores=yes ConstrainRAMSpace=yes >"$directory/cgroup.conf"
+  prepare_slurm_groups >"$directory/cgroup.conf"
   mkdir "$directory/spool"
   sed "s|/usr/bin/fulcrum-slurm|$state/bin/fulcrum-slurm|" "$repository/packaging/slurm/job_submit.lua" >"$directory/job_submit.lua"
   cat >"$directory/slurm.conf" <<TEXT
 ClusterName=lab
 SlurmctldHost=$last
-AuthInfo=socket=/tmp/munge.socket
+AuthInfo=socket=/run/fulcrum/munge.socket
 CommunicationParameters=NoInAddrAny,NoCtldInAddrAny
 PluginDir=$libraries/slurm-wlm
 StateSaveLocation=$directory/state
@@ -45,6 +58,7 @@ ReturnToService=2
 JobSubmitPlugins=lua
 JobFileAppend=1
 Prolog=$state/bin/fulcrum-slurm
+RebootProgram=$state/bin/lab-reboot
 NodeName=n[1-${last#n}] $(LD_LIBRARY_PATH=$libraries/slurm-wlm "$root/bin/slurmd" -C | grep -o 'CPUs=.*ThreadsPerCore=[0-9]*') RealMemory=4000
 PartitionName=all Nodes=ALL Default=YES
 TEXT
@@ -65,5 +79,5 @@ await_slurm() { # NODE
 }
 
 slurm_groups_of() { # NODE
-  [ -z "$1" ] || ! has_slurm || find /sys/fs/cgroup -mindepth 2 -maxdepth 2 -type d -name "slurm_$1"
+  [ -z "$1" ] || ! has_slurm || find /sys/fs/cgroup -mindepth 2 -maxdepth 2 -type d -regex ".*/\(slurm_$1\|$1_slurmd\|$1_slurmstepd.scope\)"
 }

@@ -1,6 +1,7 @@
 package org.fulcrum.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +79,38 @@ class FulcrumSlurmTest {
                     0,
                     node.run(List.of("env", "SLURM_JOB_ID=1", PROGRAM.toString()))
                             .status());
+        }
+    }
+
+    @Test
+    void scriptStartsAgainAfterAnOrdinaryRequeue() throws Exception {
+        try (FakeNode node = new FakeNode(directory)) {
+            node.answer("{\"ok\":true,\"job\":\"\"}\n");
+            assertEquals(
+                    "started\n",
+                    runBatch(node, "SLURM_RESTART_COUNT=1", "echo started").output());
+            assertEquals("{\"verb\":\"slurm-start\"}", node.question());
+        }
+    }
+
+    /** The proxy that waits ends at SIGTERM, and has started no script. */
+    @ParameterizedTest
+    @CsvSource({"queued, ''", "running, started"})
+    void withoutANodeTheTicketInSlurmDecides(String state, String output) throws Exception {
+        Path squeue = Files.writeString(
+                directory.resolve("squeue"),
+                "#!/bin/sh\necho '8 fulcrum:job=j-b,state=held'\necho '7 fulcrum:job=j-a,state=" + state + "'\n"
+                        + (output.isEmpty() ? "(sleep 1; kill $SLURM_TASK_PID) >/dev/null 2>&1 &\n" : ""));
+        assertTrue(squeue.toFile().setExecutable(true));
+        try (FakeNode node = new FakeNode(directory)) {
+            assertEquals(
+                    output,
+                    runBatch(
+                                    node,
+                                    "-S SLURM_RESTART_COUNT=1 SLURM_JOB_ID=7 PATH=" + directory + ":/usr/bin",
+                                    "echo started")
+                            .output()
+                            .strip());
         }
     }
 }

@@ -125,6 +125,9 @@ final class Mpirun implements AutoCloseable {
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectOutput(output().toFile())
                 .redirectError(errors().toFile());
+        // Otherwise all jobs of this machine share one directory, which each removes at its end while another one
+        // starts.
+        builder.environment().put("OMPI_MCA_orte_tmpdir_base", directory.toString());
         builder.environment()
                 .putAll(Map.of(
                         "FULCRUM_SOCKET",

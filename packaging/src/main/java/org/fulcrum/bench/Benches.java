@@ -120,7 +120,11 @@ final class Benches {
             new NamedBench(
                     "slurm",
                     "start and run time of a Slurm job that never moves, compared with Slurm alone",
-                    nodes -> SlurmOverhead.measure()));
+                    nodes -> SlurmOverhead.measure()),
+            new NamedBench(
+                    "reboot",
+                    "the reboot of a full Slurm cluster, compared with scontrol reboot ASAP; takes 35 minutes",
+                    nodes -> RebootBench.measure()));
 
     /** All benches, in the order in which they run. */
     static final List<NamedBench> ALL =

@@ -34,10 +34,6 @@ final class SlurmOverhead {
     private SlurmOverhead() {}
 
     static List<Measurement> measure() throws IOException {
-        if (!Files.exists(Path.of("/sys/fs/cgroup/freezer"))) {
-            System.err.println("bench: Slurm is left out, because a lab with Slurm requires cgroup v1");
-            return List.of();
-        }
         SlurmOverhead with = new SlurmOverhead();
         SlurmOverhead without = new SlurmOverhead();
         try (Lab lab = Lab.upWithArguments("bench-slurm", "--slurm", "--nodes", "2")) {

@@ -94,6 +94,15 @@ final class BatchJob implements AutoCloseable {
                 () -> field(names) + " " + text("err"));
     }
 
+    /** Waits until the job is in an allocation, and no handover is under way. */
+    void awaitSettled() {
+        Waits.until(
+                "the handover ends",
+                TIMEOUT,
+                () -> field("State", "admin_comment").matches("RUNNING (\\(null\\)|.*state=running.*)?|RUNNING"),
+                () -> field("State", "Reason", "admin_comment"));
+    }
+
     Lab.CommandResult migrate(String node) {
         return lab.exec("n3", TIMEOUT, "fulcrum", "migrate", "--job", name(), node);
     }

@@ -6,95 +6,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.SecondTier;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves running batch jobs of a real Slurm from n1 to n2. The controller is on n3. */
-@SecondTier
 @EnabledIf(
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
-        disabledReason = "a lab with Slurm requires cgroup v1")
-@Tag("lab")
-@Tag("runtime.slurm")
-@Tag("native-btl.slurm")
-@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class SlurmHandoverTest {
-    private static final String SCRIPT =
-            "echo kept >/tmp/note$$; echo before; " + PAUSE + "echo after $(hostname) $(cat /tmp/note$$); exit 5";
-
-    private final Lab lab = Lab.upWithArguments("t-slurm-handover", "--slurm");
-
-    @AfterAll
-    void down() {
-        lab.close();
-    }
-
-    private String run(String script) {
-        return BatchJob.shell(lab, "n3", script);
-    }
-
-    private void awaitOutput(String expected, String node, String script) {
-        Supplier<String> output =
-                () -> lab.exec(node, "sh", "-c", script).text().strip();
-        Waits.until(script + " prints " + expected, TIMEOUT, () -> output.get().equals(expected), output::get);
-    }
-
-    @AfterEach
-    void nothingIsLeftBehind() {
-        awaitOutput("No reservations in the system", "n3", "scontrol show reservation");
-        for (String node : List.of("n1", "n2")) {
-            awaitOutput("", node, "pgrep -lu nobody; pgrep -l fulcrum-keeper; ls -d /sys/fs/cgroup/*/fulcrum-slurm-*");
-        }
-        run("fulcrum undrain n1");
-        awaitOutput("n[1-3] idle", "n3", "sinfo -h -o '%N %t'");
-    }
-
-    private void assertEndsOn(String node, BatchJob job) throws IOException {
-        job.awaitFields("RUNNING " + node + " (null)", "State", "NodeList", "Reservation");
-        job.resume();
-        job.awaitFields("FAILED " + (5 << 8), "State", "exit_code");
-        assertEquals(
-                List.of(job.id(), "before\nafter " + node + " kept"), List.of(job.text("starts"), job.text("out")));
-    }
-
-    private CompletableFuture<Lab.CommandResult> startMove(BatchJob job) {
-        return CompletableFuture.supplyAsync(
-                () -> job.migrate("n2"), task -> Thread.ofVirtual().start(task));
-    }
-
-    private CompletableFuture<Lab.CommandResult> holdAt(String point, BatchJob job) {
-        NodeRuntime runtime = new NodeRuntime(lab, "n1");
-        runtime.setFaultPoint(point, "hold");
-        CompletableFuture<Lab.CommandResult> move = startMove(job);
-        Waits.until(
-                "the move reaches " + point, TIMEOUT, () -> Files.exists(runtime.heldFile()), () -> move.getNow(null));
-        return move;
-    }
-
-    private void release() throws IOException {
-        Files.delete(new NodeRuntime(lab, "n1").heldFile());
+        disabledReason = "these tests read the files of cgroup v1")
+class SlurmHandoverTest extends SlurmSite {
+    SlurmHandoverTest() {
+        super("t-slurm-handover");
     }
 
     @Test
@@ -103,9 +37,7 @@ class SlurmHandoverTest {
                 "/usr/bin/python3 -c 'import multiprocessing as m, os, time; table = b\"x\" * (30 << 20); p = m.Pool(3); open(\"ready\", \"w\")\n"
                         + "while not os.path.exists(\"go\"): time.sleep(0.05)\nlast = b\"y\" * (100 << 20); print(p.map_async(abs, range(3)).get(20))'";
         try (BatchJob job = new BatchJob(lab, "--mem 200M", pool)) {
-            assertTrue(lab.exec("n1", "fulcrum", "hibernate", "slurm/" + job.id())
-                    .errors()
-                    .contains("cannot hibernate"));
+
             job.migrate("n2").requireSuccess();
 
             job.resume();
@@ -289,22 +221,9 @@ class SlurmHandoverTest {
         assertEquals("RUNNING n1 0", job.field("State", "NodeList", "RestartCnt"));
     }
 
-    /** Adds lines to slurm.conf until the result is closed. */
-    private Closeable configure(String... lines) throws IOException {
-        Path settings = lab.stateDirectory().resolve("slurm/slurm.conf");
-        String before = Files.readString(settings);
-        Files.writeString(settings, before + String.join("\n", lines) + "\n");
-        run("scontrol reconfigure");
-        return () -> {
-            Files.writeString(settings, before);
-            run("scontrol reconfigure");
-        };
-    }
-
     @Test
     void jobStaysWhileSlurmWouldRebootItsNode() throws IOException {
-        try (Closeable _ = configure("RebootProgram=/bin/true");
-                BatchJob job = new BatchJob(lab, "", SCRIPT)) {
+        try (BatchJob job = new BatchJob(lab, "", SCRIPT)) {
             run("scontrol reboot ASAP n1");
             assertStays(job, "Slurm would reboot n1");
 
@@ -374,9 +293,9 @@ class SlurmHandoverTest {
                     + "; do sleep 0.2; done");
 
             Lab.CommandResult late =
-                    lab.exec("n3", TIMEOUT, "fulcrum", "drain", "n1", "--jobs", "--wait", "--deadline", "5s");
+                    lab.exec("n3", TIMEOUT, "fulcrum", "drain", "n1", "--jobs", "--wait", "--deadline", "8s");
             assertNotEquals(0, late.status());
-            assertTrue((late.text() + late.errors()).contains("Slurm has no such room"), late.text() + late.errors());
+            assertContains("continues until Slurm has room", late.text() + late.errors());
 
             run("scancel " + blocker + "; fulcrum drain n1 --jobs --wait");
             assertEndsOn("n2", job);

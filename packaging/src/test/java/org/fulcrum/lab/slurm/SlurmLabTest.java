@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @SecondTier
 @EnabledIf(
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
-        disabledReason = "a lab with Slurm requires cgroup v1")
+        disabledReason = "these tests read the files of cgroup v1")
 @Tag("lab")
 @Tag("native-btl.mpirun")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

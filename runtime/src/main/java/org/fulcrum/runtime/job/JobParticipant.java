@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.job;
 
 import java.io.IOException;
+import java.util.OptionalInt;
+import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.platform.CapturedProcess;
 
 /**
@@ -26,8 +28,21 @@ public interface JobParticipant {
         return 0;
     }
 
+    /**
+     * Returns a process with the mounts that the participant has given the job at its first home, if these are not the
+     * node's.
+     */
+    default OptionalInt mountModel() {
+        return OptionalInt.empty();
+    }
+
+    /** Returns whether the participant creates a local file at each home of the job. */
+    default boolean provides(String path) {
+        return false;
+    }
+
     /** Prepares the process from which the keeper and all processes of the new copy descend. */
-    default void beforeBuild(int ancestorPid) throws IOException {}
+    default void beforeBuild(Agent ancestor) throws IOException {}
 
     /** Returns a captured process as it must be on this node. */
     default CapturedProcess adapt(CapturedProcess sent) {

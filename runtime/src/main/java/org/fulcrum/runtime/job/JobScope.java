@@ -8,6 +8,7 @@ import org.fulcrum.runtime.platform.JobUser;
  * The facts about a job and its move that an inventory needs.
  *
  * @param model a process with the namespaces and restrictions that a job may have
+ * @param mountModel a process with the mounts and the root directory that a job may have
  * @param outputName name of the file that receives the output after {@code --nohup}
  * @param relayPrefix start of the ids of new relays
  * @param isFrozen whether all processes are frozen, so that a state may be taken out and put back
@@ -16,6 +17,7 @@ public record JobScope(
         int firstPid,
         JobUser user,
         int model,
+        int mountModel,
         List<String> scratchDirectories,
         boolean nohup,
         String outputName,

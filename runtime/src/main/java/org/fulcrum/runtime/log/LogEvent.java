@@ -46,6 +46,8 @@ public final class LogEvent {
     public static final Marker JOB_STORED_LONG = MarkerFactory.getMarker("job.stored-long");
     public static final Marker JOB_RESOLVED = MarkerFactory.getMarker("job.resolved");
     public static final Marker JOB_LOST = MarkerFactory.getMarker("job.lost");
+    public static final Marker REBOOT_STEP = MarkerFactory.getMarker("reboot.step");
+    public static final Marker REBOOT_FAILED = MarkerFactory.getMarker("reboot.failed");
     public static final Marker SLURM_STATE = MarkerFactory.getMarker("slurm.state");
     public static final Marker SLURM_HANDOVER = MarkerFactory.getMarker("slurm.handover");
     public static final Marker SLURM_FAILED = MarkerFactory.getMarker("slurm.failed");

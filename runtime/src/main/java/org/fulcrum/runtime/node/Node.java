@@ -38,6 +38,7 @@ import org.fulcrum.runtime.node.operator.ForbiddenNodes;
 import org.fulcrum.runtime.node.operator.HomeNodeRequests;
 import org.fulcrum.runtime.node.operator.JobAdmission;
 import org.fulcrum.runtime.node.operator.PolicyCommands;
+import org.fulcrum.runtime.node.reboot.NodeReboots;
 import org.fulcrum.runtime.node.report.CpuSpeedMonitor;
 import org.fulcrum.runtime.node.report.DecisionLog;
 import org.fulcrum.runtime.node.report.ReportAssembly;
@@ -253,7 +254,7 @@ public final class Node implements AutoCloseable {
             NodeDrain nodeDrain = new NodeDrain(
                     inputs, engine, sender, new AvailabilityFile(config.stateDirectory()), membership::reportUrgently);
             NodeSlurm slurm =
-                    new NodeSlurm(config, engine, away, inputs, new HomeReturns(moves, Node::nowMillis), nodeDrain);
+                    new NodeSlurm(liveConfig, engine, away, inputs, new HomeReturns(moves, Node::nowMillis), nodeDrain);
             Placement placement = new Placement(inputs, engine, sender);
             FileSurvey fileSurvey = new FileSurvey(inputs, engine);
             ScriptWatch scriptWatch = new ScriptWatch(peerEstimates);
@@ -273,6 +274,7 @@ public final class Node implements AutoCloseable {
             engine.onEndedMove(archive::moveEnded);
             InetSocketAddress streamPort = new InetSocketAddress(
                     config.bindAddress(), opened.streamPort().port());
+            NodeReboots reboots = new NodeReboots(membership, liveConfig, nodeDrain, slurm.watch());
             NodeJobs jobs = new NodeJobs(
                     new NodeJobs.Parts(
                             membership,
@@ -285,8 +287,9 @@ public final class Node implements AutoCloseable {
                             archive,
                             slurm,
                             streamPort,
-                            config.jobStore()),
-                    config.stateDirectory());
+                            config.jobStore(),
+                            reboots),
+                    liveConfig);
             JobSteering jobSteering = new JobSteering(inputs, jobs.forBalance(), Node::nowMillis);
             RequestServer requestServer = requests.answerWith(
                     homeRequests, new PolicyCommands(membership), archive.server(), jobs, config.clusterPort());

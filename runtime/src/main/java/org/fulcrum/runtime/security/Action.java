@@ -25,6 +25,7 @@ public enum Action {
     KEY(Role.ADMIN, "forbid or allow a node or person"),
     KEY_PLAN(Role.ADMIN, "see which programs end when a node is forbidden"),
     RESOLVE(Role.ADMIN, "decide about a job whose move is in doubt"),
+    REBOOT(Role.ADMIN, "reboot nodes"),
     RELOAD(Role.ADMIN, "reload the configuration of a node"),
     /** A step of a move or of a message between two nodes. */
     NODE_REQUEST(Role.ADMIN, "send the requests of nodes");

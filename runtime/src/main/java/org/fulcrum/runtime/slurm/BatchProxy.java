@@ -1,6 +1,9 @@
 package org.fulcrum.runtime.slurm;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -13,6 +16,8 @@ import org.fulcrum.runtime.linux.proc.Scheduling;
 /** The batch task of a job that can change its node (native-btl/slurm/proxy.h). */
 public record BatchProxy(int pid, JobGroups job) {
     private static final String BATCH_STEP = "step_batch";
+    private static final String AWAITED_JOB = "FULCRUM_AWAITED_JOB";
+    private static final int MAX_PROGRAM_BYTES = 4 << 20;
 
     /** Returns the proxy of a Slurm job on a node, if it belongs to the given user. */
     public static Optional<BatchProxy> find(String node, String slurmId, int uid) {
@@ -26,15 +31,47 @@ public record BatchProxy(int pid, JobGroups job) {
     }
 
     /**
-     * Returns the name of the reservation that makes a proxy wait for a job of Fulcrum, instead of starting its script.
+     * Returns the name of a job's reservation. A proxy that starts in it knows without a question that the job has
+     * moved.
      */
     public static String reservationOf(String jobId) {
         return "fulcrum-" + jobId;
     }
 
-    /** Returns whether the proxy waits for this job of Fulcrum. */
+    /** Returns whether the proxy waits for this job of Fulcrum, instead of starting its script. */
     public boolean awaits(String jobId) {
-        return variable("SLURM_JOB_RESERVATION").equals(reservationOf(jobId));
+        return variable("SLURM_JOB_RESERVATION").equals(reservationOf(jobId))
+                || variable(AWAITED_JOB).equals(jobId);
+    }
+
+    /**
+     * Returns whether the site has given the job mounts of its own, such as a private /tmp. The user namespace must be
+     * the node's, because only root can have created the mounts then.
+     *
+     * @param nodePid a process with the namespaces of the node
+     */
+    public boolean hasOwnMounts(int nodePid) {
+        try {
+            return isSame("ns/user", nodePid) && !isSame("ns/mnt", nodePid);
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns whether the proxy waits for the requeue if its script is stored. A proxy of release 0.2 would end the
+     * job.
+     */
+    public boolean survivesStoring() {
+        try (InputStream program = Files.newInputStream(Path.of("/proc/" + pid, "exe"))) {
+            return new String(program.readNBytes(MAX_PROGRAM_BYTES), StandardCharsets.ISO_8859_1).contains(AWAITED_JOB);
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    private boolean isSame(String link, int otherPid) throws IOException {
+        return Files.isSameFile(Path.of("/proc/" + pid, link), Path.of("/proc/" + otherPid, link));
     }
 
     /** Returns a variable that Slurm has given the job, or the empty text. */

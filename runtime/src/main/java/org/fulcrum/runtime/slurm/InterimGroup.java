@@ -80,9 +80,27 @@ public record InterimGroup(int uid, String slurmId) {
         untilEmpty(this::processes, proxy::admit);
     }
 
+    /** Stops all processes, or lets them continue. They get no signal. */
+    public void setFrozen(boolean isFrozen) throws IOException {
+        for (Path group : candidates()) {
+            if (Files.exists(group.resolve("freezer.state"))) {
+                Files.writeString(
+                        group.resolve("freezer.state"), isFrozen ? "FROZEN" : "THAWED", StandardOpenOption.WRITE);
+            } else if (Files.exists(group.resolve("cgroup.freeze"))) {
+                Files.writeString(group.resolve("cgroup.freeze"), isFrozen ? "1" : "0", StandardOpenOption.WRITE);
+            }
+        }
+    }
+
+    /** Kills the remaining processes. The guard of an Epilog ignores empty groups. */
+    public void clear() throws IOException {
+        setFrozen(false);
+        untilEmpty(this::processes, pid -> Signals.send(pid, SIGKILL));
+    }
+
     /** Kills the remaining processes, and removes the groups. */
     public void remove() throws IOException {
-        untilEmpty(this::processes, pid -> Signals.send(pid, SIGKILL));
+        clear();
         for (Path group : candidates()) {
             Files.deleteIfExists(group);
         }

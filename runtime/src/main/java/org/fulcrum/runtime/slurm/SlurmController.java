@@ -1,22 +1,27 @@
 package org.fulcrum.runtime.slurm;
 
+import static org.fulcrum.runtime.slurm.SlurmCommands.run;
+import static org.fulcrum.runtime.slurm.SlurmCommands.unless;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.sys.ChildProcesses;
 
-/** Asks and orders Slurm's controller, through {@code scontrol} and {@code squeue} in the runtime's PATH. */
+/** Asks and orders Slurm's controller. Each call may wait 20 s. Thread-safe. */
 public final class SlurmController {
-    private static final long TIMEOUT_SECONDS = 20;
+    /** Guards the AdminComment of jobs, which several threads read and write. */
+    private static final List<Object> COMMENT_LOCKS =
+            Stream.generate(Object::new).limit(64).toList();
 
     /** Slurm removes a reservation that has had no job for this time. */
     private static final String PURGE = "PURGE_COMP=00:05:00";
@@ -31,9 +36,16 @@ public final class SlurmController {
 
     /** Returns whether a slurmd runs on this machine. */
     public static boolean hasLocalDaemon() {
+        return hasLocalProcess("slurmd(-wlm)?");
+    }
+
+    /** Returns whether this machine has a process of root whose name matches a pattern. */
+    public static boolean hasLocalProcess(String name) {
         return ProcessHandle.allProcesses()
-                .anyMatch(process ->
-                        ProcFs.text((int) process.pid(), "comm").orElse("").matches("slurmd(-wlm)?\\s"));
+                .map(process -> (int) process.pid())
+                .anyMatch(pid -> ProcFs.text(pid, "comm").orElse("").strip().matches(name)
+                        && ProcFs.realId(pid, "Uid").equals(Optional.of(0))
+                        && ProcessId.of(pid).isAlive());
     }
 
     /**
@@ -66,26 +78,34 @@ public final class SlurmController {
                 .toList();
     }
 
-    /** Returns one line of settings per partition. */
-    static List<String> partitions() throws IOException {
+    /** Returns all partitions. */
+    public static List<SlurmPartition> partitions() throws IOException {
         return run("scontrol", "--all", "--oneliner", "show", "partition")
                 .lines()
+                .map(SlurmPartition::parse)
                 .toList();
     }
 
-    /** Returns the state of a job; empty if Slurm has forgotten the job. */
+    /** Returns the state of a job, by its id or its handle. Empty if Slurm has forgotten the job. */
     public static Optional<SlurmJob> job(String id) throws IOException {
         // For the last task of an array, squeue also lists the other tasks.
-        return unless(
-                        "Invalid job id",
-                        "squeue",
-                        "--noheader",
-                        "--states=all",
-                        "--jobs=" + id,
-                        "--Format=" + SlurmJob.FORMAT)
-                .flatMap(text ->
-                        text.lines().filter(line -> line.startsWith(id + "|")).findFirst())
-                .map(SlurmJob::parse);
+        return jobs("--states=all", "--jobs=" + id).stream()
+                .filter(job -> job.id().equals(id) || job.handle().equals(id))
+                .findFirst();
+    }
+
+    /** Returns the jobs that some options of squeue select. */
+    public static List<SlurmJob> jobs(String... options) throws IOException {
+        int release = SlurmCommands.release();
+        String[] words = Stream.concat(
+                        Stream.of("squeue", "--all", "--noheader", "--Format=" + SlurmJob.format(release)),
+                        Stream.of(options))
+                .toArray(String[]::new);
+        return unless("Invalid job id", words)
+                .orElse("")
+                .lines()
+                .flatMap(line -> SlurmJob.parse(line, release).stream())
+                .toList();
     }
 
     /** Returns the settings of the cluster. */
@@ -106,42 +126,89 @@ public final class SlurmController {
                 .toArray(String[]::new));
     }
 
-    /** Ends the allocation of a job and holds the job. A job that has just ended stays ended. */
-    public static void requeue(SlurmJob job) throws IOException {
+    /**
+     * Reads a job again, and changes it with one order. No other thread of this runtime changes its AdminComment
+     * meanwhile.
+     *
+     * @param settings returns the settings for the job's present state; none to leave it alone
+     * @return whether the job was changed
+     */
+    public static boolean change(String id, Function<SlurmJob, List<String>> settings) throws IOException {
+        synchronized (COMMENT_LOCKS.get(Math.floorMod(id.hashCode(), COMMENT_LOCKS.size()))) {
+            Optional<SlurmJob> job = job(id);
+            List<String> words = job.map(settings).orElse(List.of());
+            if (!words.isEmpty()) {
+                update(job.orElseThrow(), words.toArray(String[]::new));
+            }
+            return !words.isEmpty();
+        }
+    }
+
+    /**
+     * Ends the allocation of a job. Unless the job is held, Slurm may start it again after 2 min. A job that has just
+     * ended stays ended.
+     */
+    public static void requeue(SlurmJob job, boolean holds) throws IOException {
         if (!job.isRequeueable()) {
             update(job, "Requeue=1");
         }
-        run("scontrol", "requeuehold", "Incomplete", job.handle());
+        run("scontrol", holds ? "requeuehold" : "requeue", "Incomplete", job.handle());
     }
 
-    /** Keeps a waiting job from starting, or allows its start. */
+    /** Submits a small job for a node, with the proxy if the site adds that. Returns its id. */
+    public static String submitTrial(String node) throws IOException {
+        return SlurmCommands.submit(List.of(
+                "sbatch",
+                "--parsable",
+                "--job-name=fulcrum-doctor",
+                "--nodelist=" + slurmName(node),
+                "--time=5",
+                "--chdir=/",
+                "--output=/dev/null",
+                "--export=ALL,FULCRUM_PROXY=on",
+                "--wrap=sleep 240; true"));
+    }
+
+    /** Cancels the jobs that some arguments of scancel select. Jobs that have ended are no error. */
+    public static void cancel(String... selection) throws IOException {
+        run(Stream.concat(Stream.of("scancel", "--quiet"), Stream.of(selection)).toList());
+    }
+
+    /** Keeps a waiting job from starting, or allows its start. The latter also takes back a priority that was set. */
     public static void setHeld(SlurmJob job, boolean isHeld) throws IOException {
         run("scontrol", isHeld ? "hold" : "release", job.handle());
     }
 
     /**
-     * Reserves idle cores of a node for a user.
+     * Reserves a node, or some of its idle cores, for a user.
      *
+     * @param partition may be empty if Slurm has a default partition
      * @param cores 0 for the whole node
      * @param duration minutes, or {@code UNLIMITED}
      * @param overlaps whether the reservation may contain running jobs and other reservations
      */
-    public static void reserve(String name, String node, int cores, int uid, String duration, boolean overlaps)
-            throws IOException {
+    public record Reservation(
+            String name, String node, String partition, int cores, int uid, String duration, boolean overlaps) {}
+
+    /** Creates a reservation that begins now. */
+    public static void reserve(Reservation wanted) throws IOException {
         List<String> words = new ArrayList<>(List.of(
                 "scontrol",
                 "create",
                 "reservation",
-                "ReservationName=" + name,
-                "Nodes=" + slurmName(node),
-                "Users=" + Integer.toUnsignedString(uid),
+                "ReservationName=" + wanted.name,
+                "Nodes=" + slurmName(wanted.node),
+                "Users=" + Integer.toUnsignedString(wanted.uid),
                 "StartTime=now",
-                "Duration=" + duration,
-                "Flags=" + (overlaps ? "IGNORE_JOBS,OVERLAP," : "") + PURGE));
-        if (cores > 0) {
-            words.add("CoreCnt=" + cores);
+                "Duration=" + wanted.duration,
+                "Flags=" + (wanted.overlaps ? "IGNORE_JOBS,OVERLAP," : "") + PURGE));
+        if (wanted.cores > 0) {
+            words.add("CoreCnt=" + wanted.cores);
         }
-        run(words.toArray(String[]::new));
+        if (!wanted.partition.isEmpty()) {
+            words.add("PartitionName=" + wanted.partition);
+        }
+        run(words);
     }
 
     /** Removes a reservation if it exists. */
@@ -158,30 +225,5 @@ public final class SlurmController {
     /** Lets Slurm start jobs on a drained node again. */
     public static void resume(String node) throws IOException {
         run("scontrol", "update", "NodeName=" + slurmName(node), "State=RESUME");
-    }
-
-    /** Returns the output of a command, or empty if the command fails with the given text. */
-    private static Optional<String> unless(String absence, String... words) throws IOException {
-        try {
-            return Optional.of(run(words));
-        } catch (SlurmException failed) {
-            if (failed.mentions(absence)) {
-                return Optional.empty();
-            }
-            throw failed;
-        }
-    }
-
-    private static String run(String... words) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("SQUEUE_") || name.startsWith("SCONTROL_"));
-        Optional<ChildProcesses.Result> result = ChildProcesses.run(builder, Duration.ofSeconds(TIMEOUT_SECONDS));
-        String output = result.map(ended -> ended.output().strip()).orElse("timed out");
-        if (result.isEmpty() || result.get().status() != 0) {
-            throw new SlurmException(
-                    "`" + words[0] + " " + String.join(" ", List.of(words).subList(1, 3)) + "` has failed: "
-                            + output.substring(output.lastIndexOf('\n') + 1));
-        }
-        return output;
     }
 }

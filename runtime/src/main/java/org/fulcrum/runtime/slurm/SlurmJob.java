@@ -2,73 +2,112 @@ package org.fulcrum.runtime.slurm;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntToLongFunction;
-import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.linux.proc.KernelText;
+import java.util.stream.IntStream;
 
 /**
  * A job, as Slurm's controller reports it.
  *
  * @param handle names the job in orders; the id of an array's last task would name the whole array
+ * @param arrayId empty if the job is no task of an array
+ * @param isThrottled whether the array of this task that waits has a limit such as {@code %4}
  * @param state such as {@code RUNNING}
  * @param reason why the job waits
  * @param restarts number of requeues
- * @param timeLeft empty if the job has no time limit
- * @param hasDevices whether the job has generic resources, such as GPUs
- * @param features the features that the job's constraint names
+ * @param isPreempted whether Slurm has chosen the running job for preemption
  */
 public record SlurmJob(
+        String id,
         String handle,
-        int uid,
+        String arrayId,
+        boolean isThrottled,
+        Owner owner,
         String state,
         String reason,
         int restarts,
         boolean isBatch,
         boolean isRequeueable,
-        boolean isHeterogeneous,
-        boolean isExclusive,
+        boolean isPreempted,
+        int nice,
         String nodeList,
-        int nodeCount,
-        int processors,
-        long memoryBytes,
-        boolean hasDevices,
-        Optional<Duration> timeLeft,
-        String partition,
+        Demands demands,
+        Times times,
         String reservation,
-        String excludedNodes,
-        String adminComment,
-        Set<String> features) {
-    /** The last field can contain the separator. No field has free text of the job's user. */
+        String adminComment) {
+    /** For whom the job runs. The account and the QOS are empty without accounting. */
+    public record Owner(int uid, int gid, String account, String qos) {}
+
+    /**
+     * What the job has or needs.
+     *
+     * @param hasDevices whether the job has generic resources, such as GPUs
+     * @param constraint an expression of features
+     */
+    public record Demands(
+            String partition,
+            int nodeCount,
+            int processors,
+            long memoryBytes,
+            boolean isExclusive,
+            boolean isHeterogeneous,
+            boolean hasDevices,
+            String constraint,
+            String licences,
+            String excludedNodes) {}
+
+    /**
+     * The times of the job. Each is 0 if the job has none.
+     *
+     * @param minMinutes the value of {@code --time-min}
+     * @param startSeconds the real or the expected start, since 1970
+     * @param endSeconds the end of the job's time, since 1970
+     */
+    public record Times(long limitMinutes, long minMinutes, long startSeconds, long endSeconds) {}
+
+    /** No field has free text of the job's user. An administrator's comment comes last. */
     private static final List<String> FIELDS = List.of(
             "JobID",
             "ArrayJobID",
             "ArrayTaskID",
             "UserID",
+            "GroupID",
+            "Account",
+            "QOS",
             "State",
             "Reason",
             "RestartCnt",
             "BatchFlag",
             "Requeue",
+            "PreemptTime",
+            "Nice",
             "HetJobID",
             "OverSubscribe",
             "NodeList",
             "NumNodes",
             "NumCPUs",
             "tres-alloc",
-            "TimeLeft",
+            "TimeLimit",
+            "MinTime",
+            "StartTime",
+            "EndTime",
             "Partition",
             "Reservation",
+            "Licenses",
             "ExcNodes",
-            "admin_comment",
-            "Feature");
+            "Feature",
+            "admin_comment");
 
-    static final String FORMAT = FIELDS.stream().map(field -> field + ":|").collect(Collectors.joining(","));
+    private static final String SEPARATOR = "\u001f";
+
+    /** From this release on, {@code OverSubscribe=NO} no longer means that the job has whole nodes. */
+    private static final int RELEASE_WITH_EXCLUSIVE = 2605;
 
     private static final Set<String> FINAL_STATES = Set.of(
             "COMPLETED",
@@ -82,38 +121,75 @@ public record SlurmJob(
             "OUT_OF_MEMORY",
             "REVOKED");
     private static final Pattern MEMORY = Pattern.compile("(?:^|,)mem=([0-9]{1,18}(?:\\.[0-9]{1,9})?)([KMGTP]?)");
-    private static final Pattern TIME = Pattern.compile("(?:(\\d{1,9})-)?(?:(\\d{1,9}):)?(\\d{1,9}):(\\d{1,9})");
 
-    /** Reads a line of {@code squeue}. */
-    public static SlurmJob parse(String line) {
-        List<String> values = List.of(line.split("\\|", FIELDS.size()));
-        UnaryOperator<String> text = field -> FIELDS.indexOf(field) < values.size()
-                ? values.get(FIELDS.indexOf(field)).strip().replaceFirst("^(\\(null\\)|N/A)\\|?$", "")
-                : "";
-        ToIntFunction<String> number =
-                field -> (int) KernelText.number(text.apply(field)).orElse(0);
-        String task = text.apply("ArrayTaskID");
+    /** Returns the fields that {@link #parse} needs from a release of squeue. */
+    public static List<String> fields(int release) {
+        return FIELDS.stream()
+                .map(field -> field.equals("OverSubscribe") && release >= RELEASE_WITH_EXCLUSIVE ? "Exclusive" : field)
+                .toList();
+    }
+
+    static String format(int release) {
+        return fields(release).stream().map(field -> field + ":" + SEPARATOR).collect(Collectors.joining(","));
+    }
+
+    /** Reads a line of {@code squeue}. Returns empty for other lines, such as warnings. */
+    static Optional<SlurmJob> parse(String line, int release) {
+        List<String> names = fields(release);
+        List<String> values = List.of(line.split(SEPARATOR, -1));
+        return values.size() < names.size()
+                ? Optional.empty()
+                : Optional.of(of(
+                        IntStream.range(0, names.size()).boxed().collect(Collectors.toMap(names::get, values::get))));
+    }
+
+    /** Creates a job from the values of some {@link #fields}. */
+    public static SlurmJob of(Map<String, String> values) {
+        UnaryOperator<String> text =
+                field -> values.getOrDefault(field, "").strip().replaceFirst("^(\\(null\\)|N/A)$", "");
+        ToLongFunction<String> number =
+                field -> text.apply(field).matches("-?\\d{1,18}") ? Long.parseLong(text.apply(field)) : 0;
+        ToLongFunction<String> minutes = field ->
+                SlurmTime.parse(text.apply(field)).map(Duration::toMinutes).orElse(0L);
+        String task = text.apply("ArrayTaskID").replaceFirst("%.*", "");
+        String arrayId = task.isEmpty() ? "" : text.apply("ArrayJobID");
         return new SlurmJob(
-                task.isEmpty() ? text.apply("JobID") : text.apply("ArrayJobID") + "_" + task,
-                number.applyAsInt("UserID"),
+                text.apply("JobID"),
+                task.isEmpty() ? text.apply("JobID") : arrayId + "_" + (task.matches("\\d+") ? task : "[" + task + "]"),
+                arrayId,
+                text.apply("ArrayTaskID").contains("%") || text.apply("Reason").equals("JobArrayTaskLimit"),
+                new Owner(
+                        (int) number.applyAsLong("UserID"),
+                        (int) number.applyAsLong("GroupID"),
+                        text.apply("Account"),
+                        text.apply("QOS")),
                 text.apply("State"),
                 text.apply("Reason"),
-                number.applyAsInt("RestartCnt"),
-                number.applyAsInt("BatchFlag") != 0,
-                number.applyAsInt("Requeue") != 0,
-                number.applyAsInt("HetJobID") != 0,
-                text.apply("OverSubscribe").equals("NO"),
+                (int) number.applyAsLong("RestartCnt"),
+                number.applyAsLong("BatchFlag") != 0,
+                number.applyAsLong("Requeue") != 0,
+                number.applyAsLong("PreemptTime") != 0,
+                (int) number.applyAsLong("Nice"),
                 text.apply("NodeList"),
-                number.applyAsInt("NumNodes"),
-                number.applyAsInt("NumCPUs"),
-                memoryBytes(text.apply("tres-alloc")),
-                text.apply("tres-alloc").contains("gres/"),
-                duration(text.apply("TimeLeft")),
-                text.apply("Partition"),
+                new Demands(
+                        text.apply("Partition"),
+                        (int) number.applyAsLong("NumNodes"),
+                        (int) number.applyAsLong("NumCPUs"),
+                        memoryBytes(text.apply("tres-alloc")),
+                        text.apply("OverSubscribe").equals("NO")
+                                || text.apply("Exclusive").matches("NODE|TOPO"),
+                        number.applyAsLong("HetJobID") != 0,
+                        text.apply("tres-alloc").contains("gres/"),
+                        text.apply("Feature"),
+                        text.apply("Licenses"),
+                        text.apply("ExcNodes")),
+                new Times(
+                        minutes.applyAsLong("TimeLimit"),
+                        minutes.applyAsLong("MinTime"),
+                        number.applyAsLong("StartTime"),
+                        minutes.applyAsLong("TimeLimit") == 0 ? 0 : number.applyAsLong("EndTime")),
                 text.apply("Reservation"),
-                text.apply("ExcNodes"),
-                text.apply("admin_comment"),
-                SlurmNode.words(text.apply("Feature")));
+                text.apply("admin_comment"));
     }
 
     private static long memoryBytes(String resources) {
@@ -123,19 +199,6 @@ public record SlurmJob(
         }
         int power = 1 + "KMGTP".indexOf(memory.group(2).isEmpty() ? "M" : memory.group(2));
         return (long) (Double.parseDouble(memory.group(1)) * Math.pow(1024, power));
-    }
-
-    /** Slurm prints {@code INVALID} for a job that has exceeded its limit. */
-    private static Optional<Duration> duration(String text) {
-        Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            return text.equals("INVALID") ? Optional.of(Duration.ZERO) : Optional.empty();
-        }
-        IntToLongFunction part = group -> time.group(group) == null ? 0 : Long.parseLong(time.group(group));
-        return Optional.of(Duration.ofDays(part.applyAsLong(1))
-                .plusHours(part.applyAsLong(2))
-                .plusMinutes(part.applyAsLong(3))
-                .plusSeconds(part.applyAsLong(4)));
     }
 
     /** Returns whether the job has ended for good. */
@@ -151,5 +214,20 @@ public record SlurmJob(
     /** Returns whether the job has an allocation, and is not suspended. */
     public boolean isRunning() {
         return state.equals("RUNNING");
+    }
+
+    /** Returns whether the job has an allocation. */
+    public boolean isAllocated() {
+        return isRunning() || state.equals("SUSPENDED");
+    }
+
+    /** Returns whether the job has an allocation on exactly one node, which is given by its name in Fulcrum. */
+    public boolean isOn(String node) {
+        return isAllocated() && nodeList.equals(SlurmController.slurmName(node));
+    }
+
+    /** Returns what the job waits for, in Slurm's words. */
+    public String waitsFor() {
+        return isPending() && !reason.isEmpty() && !reason.equals("None") ? reason : state;
     }
 }

@@ -30,6 +30,9 @@ public record SlurmNode(
         Set<String> partitions,
         Set<String> features,
         String reason) {
+    /** A part of the reason of each drain that Fulcrum orders. */
+    public static final String OWN_REASON = "fulcrum drain --jobs";
+
     private static final Set<String> CLOSED = Set.of("DRAIN", "DOWN", "FAIL", "MAINTENANCE", "MAINT");
     private static final Set<String> UNUSABLE =
             Set.of("NOT_RESPONDING", "POWERED_DOWN", "POWERING_DOWN", "FUTURE", "UNKNOWN");
@@ -39,11 +42,7 @@ public record SlurmNode(
 
     /** Reads a line of {@code scontrol --oneliner show node}. */
     public static SlurmNode parse(String line) {
-        Map<String, String> fields = new HashMap<>();
-        Pattern.compile("(?:^| )(\\w+)=(\\S*)")
-                .matcher(line)
-                .results()
-                .forEach(field -> fields.putIfAbsent(field.group(1), field.group(2)));
+        Map<String, String> fields = fieldsOf(line);
         ToLongFunction<String> number =
                 key -> KernelText.number(fields.getOrDefault(key, "")).orElse(0);
         long memoryMebibytes = number.applyAsLong("RealMemory") - number.applyAsLong("MemSpecLimit");
@@ -60,6 +59,16 @@ public record SlurmNode(
                 words(fields.getOrDefault("Partitions", "")),
                 words(fields.getOrDefault("ActiveFeatures", "").replace("(null)", "")),
                 reason.find() ? reason.group(1) : "");
+    }
+
+    /** Returns the first value of each key in a line of scontrol. */
+    static Map<String, String> fieldsOf(String line) {
+        Map<String, String> fields = new HashMap<>();
+        Pattern.compile("(?:^| )(\\w+)=(\\S*)")
+                .matcher(line)
+                .results()
+                .forEach(field -> fields.putIfAbsent(field.group(1), field.group(2)));
+        return fields;
     }
 
     /** Returns the names in a list or in an expression of features. */
@@ -80,6 +89,11 @@ public record SlurmNode(
         return states.contains("DRAIN");
     }
 
+    /** Returns whether Fulcrum itself has drained the node. */
+    public boolean isDrainedByFulcrum() {
+        return isDrained() && reason.contains(OWN_REASON);
+    }
+
     /** Returns whether Slurm will reboot the machine as soon as the node has no allocation. */
     public boolean awaitsReboot() {
         return states.stream().anyMatch(REBOOT::contains);
@@ -90,15 +104,36 @@ public record SlurmNode(
         return states.stream().anyMatch(POWER_DOWN::contains);
     }
 
+    /** Returns whether Slurm will reboot the machine, or switch it off, as soon as the node has no allocation. */
+    public boolean awaitsShutdown() {
+        return awaitsReboot() || awaitsPowerDown();
+    }
+
+    /** Returns whether the node's slurmd is in contact with the controller. */
+    public boolean responds() {
+        return states.stream().noneMatch(UNUSABLE::contains);
+    }
+
+    /** Returns whether the node has an allocation, or still runs the Epilog of one. */
+    public boolean hasJobs() {
+        return allocatedProcessors > 0 || states.contains("COMPLETING");
+    }
+
+    /** Returns whether the idle processors are kept for a job that waits. */
+    public boolean isPlanned() {
+        return states.contains("PLANNED");
+    }
+
     /** Returns whether a job from another node could start on this node now. */
-    public boolean fits(SlurmJob job, SlurmNode from) {
+    public boolean fits(SlurmJob.Demands job, SlurmNode from) {
         return !isClosed()
                 && !isExclusive
-                && !awaitsReboot()
-                && !awaitsPowerDown()
-                && states.stream().noneMatch(UNUSABLE::contains)
+                && !awaitsShutdown()
+                && responds()
                 && partitions.contains(job.partition())
-                && job.features().stream().filter(from.features::contains).allMatch(features::contains)
+                && words(job.constraint()).stream()
+                        .filter(from.features::contains)
+                        .allMatch(features::contains)
                 && processors - allocatedProcessors >= (job.isExclusive() ? processors : job.processors())
                 && freeBytes >= job.memoryBytes();
     }

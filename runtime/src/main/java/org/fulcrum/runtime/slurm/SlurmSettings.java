@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /** The settings of a Slurm cluster, as {@code scontrol show config} prints them. */
 public record SlurmSettings(Map<String, String> values) {
@@ -53,23 +55,35 @@ public record SlurmSettings(Map<String, String> values) {
         return get("JobFileAppend").matches("(?i)1|yes|true");
     }
 
-    /** Returns the settings with which a requeue would harm the processes of a job on a node. Runs on that node. */
-    public List<Problem> handoverObstacles(String node) {
-        List<Problem> problems = new ArrayList<>();
-        if (!get("ProctrackType").equals("proctrack/cgroup")) {
-            problems.add(new Problem(
-                    "with ProctrackType=" + get("ProctrackType") + ", a requeue kills all processes of a job",
-                    "set ProctrackType=proctrack/cgroup"));
-        }
-        Stream.of("JobContainerType", "NamespaceType")
+    /** Returns a setting that may give each job private directories, which a requeue removes. */
+    public Optional<String> privateDirectories() {
+        Optional<String> plugins = Optional.of(Path.of(get("SLURM_CONF"))
+                        .resolveSibling(get("PlugStackConfig").isEmpty() ? "plugstack.conf" : get("PlugStackConfig")))
+                .filter(file ->
+                        KernelFiles.read(file).lines().anyMatch(line -> line.matches("\\s*(required|optional)\\b.*")))
+                .map(file -> "the plugins in " + file);
+        return Stream.of("JobContainerType", "NamespaceType")
                 .filter(key -> !get(key).isEmpty() && !get(key).endsWith("none"))
-                .forEach(key -> problems.add(new Problem(
-                        "with " + key + "=" + get(key) + ", a requeue removes the private directories of a job",
-                        "remove this setting, or move processes one by one")));
-        for (String key : List.of("Epilog", "TaskEpilog")) {
-            all(key).forEach(name -> problems.addAll(epilogProblems(key, name, node)));
-        }
-        return problems;
+                .map(key -> key + "=" + get(key))
+                .findFirst()
+                .or(() -> plugins)
+                .or(() -> Optional.of("UsePAM=yes").filter(_ -> get("UsePam").matches("(?i)1|yes")));
+    }
+
+    /** Returns the setting that keeps all jobs from leaving their allocation. */
+    public Optional<Problem> trackingObstacle() {
+        return get("ProctrackType").equals("proctrack/cgroup")
+                ? Optional.empty()
+                : Optional.of(new Problem(
+                        "with ProctrackType=" + get("ProctrackType") + ", a requeue kills all processes of a job",
+                        "set ProctrackType=proctrack/cgroup"));
+    }
+
+    /** Returns the scripts that could harm a job that is still on its node after the requeue. Runs on that node. */
+    public List<Problem> epilogObstacles(String node) {
+        return Stream.of("Epilog", "TaskEpilog")
+                .flatMap(key -> all(key).stream().flatMap(name -> epilogProblems(key, name, node).stream()))
+                .toList();
     }
 
     /** Returns the settings that may harm a job, but that a node cannot check. */

@@ -4,6 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -130,10 +132,14 @@ class DamagedWordsTest {
     @Property(tries = Damage.TRIES, shrinking = ShrinkingMode.OFF)
     void answersOfSlurm(@ForAll long seed) throws Exception {
         Damage.ofText(
-                "12|12|N/A|1000|RUNNING|None|0|1|1|N/A|OK|n1|1|2|cpu=2,mem=1.5G|1-02:03:04|main|||(null)|a&b|",
-                seed,
-                Damage.Never.class,
-                SlurmJob::parse);
+                "12|cpu=2,mem=1.5G|1-02:03:04|2-9%4|-7",
+                seed, Damage.Never.class, text -> {
+                    List<String> values = List.of(text.split("\\|", -1));
+                    List<String> fields = SlurmJob.fields(0);
+                    SlurmJob unusedJob = SlurmJob.of(IntStream.range(0, fields.size())
+                            .boxed()
+                            .collect(Collectors.toMap(fields::get, i -> values.get(i % values.size()))));
+                });
         Damage.ofText(
                 "NodeName=n1 CPUTot=8 RealMemory=900 State=IDLE+DRAIN Reason=a fan [root@2026-03-01]",
                 seed,

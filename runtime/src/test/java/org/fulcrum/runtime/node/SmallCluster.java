@@ -34,6 +34,7 @@ import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
+import org.fulcrum.runtime.slurm.SlurmRules;
 import org.fulcrum.runtime.wire.StreamServer;
 import picocli.CommandLine;
 
@@ -125,7 +126,9 @@ public final class SmallCluster implements AutoCloseable {
                 OutageTimeouts.DEFAULT,
                 false,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                SlurmRules.DEFAULT,
+                NodeConfig.RebootRules.DEFAULT);
         Node node = Node.start(
                 new LiveConfig(directory.resolve(name + ".properties"), Map.of(), config),
                 config.credentials(),

@@ -9,8 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,19 +25,114 @@ class SlurmTextTest {
             "NodeName=n1 CPUAlloc=4 CPUEfctv=126 CPUTot=128 ActiveFeatures=rome,ib OS=Linux 5.14 #1 SMP"
                     + " RealMemory=9000 AllocMem=3000 MemSpecLimit=1000 State=MIXED ThreadsPerCore=2 Owner=N/A Partitions=all,long";
 
-    private static SlurmJob job(String processors, String memory, String time, String features) {
-        return SlurmJob.parse("12|9|3|1000|RUNNING|None|1|1|0|N/A|OK|n1|1|" + processors + "|cpu=4,mem=" + memory
-                + ",node=1|" + time + "|long|(null)||(null)|" + features + "|");
+    private static SlurmJob.Demands job(String processors, String memory, String features) {
+        return SlurmJob.of(Map.of(
+                        "NumCPUs",
+                        processors,
+                        "tres-alloc",
+                        "cpu=4,mem=" + memory + ",node=1",
+                        "Partition",
+                        "long",
+                        "Feature",
+                        features))
+                .demands();
+    }
+
+    private static SlurmJob line(int release, Map<String, String> values) {
+        return SlurmJob.parse(
+                        SlurmJob.fields(release).stream()
+                                .map(field -> values.getOrDefault(field, "(null)") + "\u001f")
+                                .collect(Collectors.joining()),
+                        release)
+                .orElseThrow();
     }
 
     @Test
     void taskOfAnArrayIsNamedByItsIndex() {
-        SlurmJob job = job("4", "1.50G", "2-03:04:05", "(null)");
-
+        SlurmJob job = line(
+                2205,
+                Map.of(
+                        "JobID",
+                        "12",
+                        "ArrayJobID",
+                        "9",
+                        "ArrayTaskID",
+                        "3",
+                        "tres-alloc",
+                        "mem=1.50G",
+                        "TimeLimit",
+                        "2-03:04:00",
+                        "Feature",
+                        "a|b",
+                        "admin_comment",
+                        "x|y"));
         assertEquals(
-                List.of("9_3", 3L << 29, Optional.of(Duration.parse("P2DT3H4M5S")), "", Set.of()),
-                List.of(job.handle(), job.memoryBytes(), job.timeLeft(), job.reservation(), job.features()));
-        assertEquals(Optional.empty(), job("4", "1G", "UNLIMITED", "").timeLeft());
+                List.of("9_3", 3L << 29, 3064L, "", "a|b", "x|y"),
+                List.of(
+                        job.handle(),
+                        job.demands().memoryBytes(),
+                        job.times().limitMinutes(),
+                        job.reservation(),
+                        job.demands().constraint(),
+                        job.adminComment()));
+        assertEquals(
+                "9_[2-7,9]",
+                line(2205, Map.of("ArrayJobID", "9", "ArrayTaskID", "2-7,9%4")).handle());
+        assertEquals(
+                0,
+                line(2205, Map.of("TimeLimit", "UNLIMITED", "EndTime", "99"))
+                        .times()
+                        .endSeconds());
+        assertEquals(Optional.empty(), SlurmJob.parse("squeue: warning: no such key", 2205));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "slurm-wlm 22.05.8, NO, NO, true",
+        "slurm 25.11.2, OK, NO, false",
+        "slurm 26.05.0, NO, NO, false",
+        "slurm 26.11.0-0rc1, NO, NODE, true"
+    })
+    void fieldForWholeNodesDependsOnTheRelease(
+            String version, String overSubscribe, String exclusive, boolean isExclusive) {
+        assertEquals(
+                isExclusive,
+                line(SlurmCommands.releaseIn(version), Map.of("OverSubscribe", overSubscribe, "Exclusive", exclusive))
+                        .demands()
+                        .isExclusive());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "90, PT1H30M",
+        "5:07, PT5M7S",
+        "1:02:03, PT1H2M3S",
+        "2-3, PT51H",
+        "7-00:30, PT168H30M",
+        "1-00:00:01, PT24H1S"
+    })
+    void timesAreReadAsSlurmReadsThem(String text, Duration time) {
+        assertEquals(Optional.of(time), SlurmTime.parse(text));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MIXED+DRAIN+REBOOT_REQUESTED, Reboot ASAP, true, false",
+        "MIXED+POWER_DOWN, '', true, false",
+        "MIXED+DRAIN, fan, false, true",
+        "MIXED+DRAIN, fan (fulcrum drain --jobs), false, false",
+        "MIXED, '', false, false"
+    })
+    void nodeFollowsOnlyWhatTheSiteHasChosen(String state, String reason, boolean withReboots, boolean withDrains) {
+        SlurmNode node = SlurmNode.parse("NodeName=n1 State=" + state + " Reason=" + reason);
+        assertEquals(
+                List.of(withReboots, withDrains, false),
+                Stream.of(
+                                new SlurmRules(true, false, Duration.ZERO),
+                                new SlurmRules(false, true, Duration.ZERO),
+                                SlurmRules.DEFAULT)
+                        .map(rules -> rules.causeToEmpty(node).isPresent())
+                        .toList());
     }
 
     @Test
@@ -57,11 +154,11 @@ class SlurmTextTest {
     void targetNeedsRoomAndTheFeaturesThatTheJobUses() {
         SlurmNode node = SlurmNode.parse(NODE);
 
-        assertTrue(node.fits(job("122", "5000M", "1:00", "rome|milan"), node));
-        assertFalse(node.fits(job("123", "1G", "1:00", ""), node));
-        assertFalse(node.fits(job("4", "5001M", "1:00", ""), node));
-        assertFalse(SlurmNode.parse(NODE.replace("rome", "milan")).fits(job("4", "1G", "1:00", "rome|milan"), node));
-        assertFalse(SlurmNode.parse(NODE.replace(",long", "")).fits(job("4", "1G", "1:00", ""), node));
+        assertTrue(node.fits(job("122", "5000M", "rome|milan"), node));
+        assertFalse(node.fits(job("123", "1G", ""), node));
+        assertFalse(node.fits(job("4", "5001M", ""), node));
+        assertFalse(SlurmNode.parse(NODE.replace("rome", "milan")).fits(job("4", "1G", "rome|milan"), node));
+        assertFalse(SlurmNode.parse(NODE.replace(",long", "")).fits(job("4", "1G", ""), node));
     }
 
     @Test
@@ -69,20 +166,18 @@ class SlurmTextTest {
         Files.writeString(directory.resolve("10-safe"), "# harmless for fulcrum-slurm");
         Files.writeString(directory.resolve("20-clean"), "pkill -U $SLURM_JOB_UID");
 
-        List<SlurmSettings.Problem> problems = SlurmSettings.parse(
-                        "Epilog[0]   = " + directory + "/*\nEpilogMsgTime = 2000 usec\nTaskEpilog = (null)\n"
-                                + "ProctrackType = proctrack/cgroup\nJobContainerType = job_container/tmpfs\n")
-                .handoverObstacles("n1");
+        List<SlurmSettings.Problem> problems = SlurmSettings.parse("Epilog[0]   = " + directory
+                        + "/*\nEpilogMsgTime = 2000 usec\nTaskEpilog = (null)\n" + "ProctrackType = proctrack/cgroup\n")
+                .epilogObstacles("n1");
 
-        assertEquals(2, problems.size(), problems::toString);
-        assertTrue(problems.getFirst().text().contains("job_container/tmpfs")
-                && problems.getLast().text().contains("20-clean"));
+        assertEquals(1, problems.size(), problems::toString);
+        assertTrue(problems.getFirst().text().contains("20-clean"));
     }
 
     private static String epilogProblems(Path directory, String name) {
         return SlurmSettings.parse("ProctrackType = proctrack/cgroup\nEpilog = " + name + "\nSLURM_CONF = " + directory
                         + "/etc/slurm.conf\nSlurmdSpoolDir = " + directory + "/%n\n")
-                .handoverObstacles("n1.example.org")
+                .epilogObstacles("n1.example.org")
                 .toString();
     }
 
@@ -110,7 +205,7 @@ class SlurmTextTest {
     @ValueSource(strings = {"REBOOT_REQUESTED", "REBOOT_ISSUED", "POWER_DOWN"})
     void nodeThatWillShutDownIsNoTarget(String flag) {
         assertFalse(SlurmNode.parse(NODE.replace("MIXED", "MIXED+" + flag))
-                .fits(job("4", "1G", "1:00", ""), SlurmNode.parse(NODE)));
+                .fits(job("4", "1G", ""), SlurmNode.parse(NODE)));
     }
 
     @ParameterizedTest
@@ -131,7 +226,10 @@ class SlurmTextTest {
 
         assertEquals(
                 limit,
-                PowerSaving.idleLimit(settings, SlurmNode.parse(NODE), partitions)
+                PowerSaving.suspendTime(
+                                settings,
+                                SlurmNode.parse(NODE),
+                                partitions.stream().map(SlurmPartition::parse).toList())
                         .map(Duration::toSeconds)
                         .orElse(-1L));
     }

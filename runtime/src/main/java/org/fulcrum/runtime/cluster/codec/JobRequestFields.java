@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.cluster.codec;
 
+import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
@@ -8,6 +9,7 @@ import org.fulcrum.runtime.cluster.message.JobRequest;
 /** A {@link JobRequest} on the wire. All kinds have the same fields there, because release 0.2 reads them so. */
 record JobRequestFields(Kind kind, String job, int pid, String text, int number, boolean first, boolean second) {
     private static final List<Kind> KINDS = List.of(Kind.values());
+    private static final List<JobRequest.Reboot.Step> STEPS = List.of(JobRequest.Reboot.Step.values());
 
     /** The order is part of the wire format. */
     enum Kind {
@@ -30,7 +32,10 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
         RESUME,
         CANCEL_RESUME,
         KILL_STORED,
-        CHECK_STORE
+        CHECK_STORE,
+        CANCEL_HANDOVER,
+        PREEMPT,
+        REBOOT
     }
 
     private JobRequestFields(Kind kind, String job, String text) {
@@ -71,6 +76,11 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case JobRequest.KillStored r ->
                 new JobRequestFields(Kind.KILL_STORED, r.job(), 0, "", r.signal(), false, false);
             case JobRequest.CheckStore r -> new JobRequestFields(Kind.CHECK_STORE, "", 0, "", 0, r.reseals(), false);
+            case JobRequest.CancelHandover r ->
+                new JobRequestFields(Kind.CANCEL_HANDOVER, r.job(), r.pid(), "", 0, false, false);
+            case JobRequest.Preempt r -> new JobRequestFields(Kind.PREEMPT, r.slurmId(), "");
+            case JobRequest.Reboot r ->
+                new JobRequestFields(Kind.REBOOT, "", 0, r.json(), STEPS.indexOf(r.step()), false, false);
         };
     }
 
@@ -97,6 +107,14 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case CANCEL_RESUME -> new JobRequest.CancelResume(job);
             case KILL_STORED -> new JobRequest.KillStored(job, number);
             case CHECK_STORE -> new JobRequest.CheckStore(first);
+            case CANCEL_HANDOVER -> new JobRequest.CancelHandover(job, pid);
+            case PREEMPT -> new JobRequest.Preempt(job);
+            case REBOOT -> {
+                if (number < 0 || number >= STEPS.size()) {
+                    throw new KryoException("a reboot has no step " + number);
+                }
+                yield new JobRequest.Reboot(STEPS.get(number), text);
+            }
         };
     }
 

@@ -11,12 +11,16 @@ public sealed interface JobRequest {
                 || this instanceof Migrate
                 || this instanceof DrainPlan
                 || this instanceof Resolve
-                || this instanceof OfStorage;
+                || this instanceof OfStorage
+                || this instanceof Reboot;
     }
 
     /** Returns whether a node of release 0.2 can read the request. */
     default boolean isOfRelease02() {
         return !(this instanceof OfStorage
+                || this instanceof CancelHandover
+                || this instanceof Preempt
+                || this instanceof Reboot
                 || this instanceof Drain drain && drain.options.hibernates
                 || this instanceof DrainPlan plan && plan.options.hibernates);
     }
@@ -75,6 +79,35 @@ public sealed interface JobRequest {
 
     /** Sends a host the limits of a Slurm job. The answer has the usage of its guests. */
     record SlurmLimits(String job, String json) implements JobRequest {}
+
+    /** Cancels the handover of a Slurm job while it waits for Slurm. {@code pid} is the job's first process. */
+    record CancelHandover(String job, int pid) implements JobRequest {}
+
+    /** Tells the home of a Slurm job that Slurm preempts the job. */
+    record Preempt(String slurmId) implements JobRequest {}
+
+    /** A part of a rolling reboot. The package {@code node.reboot} defines the JSON of each step. */
+    record Reboot(Step step, String json) implements JobRequest {
+        /** The kinds of requests. The order is part of the wire format. */
+        public enum Step {
+            /** Lets the node lead a rolling reboot. */
+            ORDER,
+            /** Returns why the nodes of an order cannot be rebooted. */
+            PREVIEW,
+            /** Returns the latest rolling reboot. */
+            STATUS,
+            /** Stops the rolling reboot after the present nodes. */
+            CANCEL,
+            /** Gives the node a copy of the leader's plan. */
+            COPY,
+            /** Returns the state of the node. */
+            PROBE,
+            /** Runs the node's {@code reboot.command}. */
+            RESTART,
+            /** Starts the node's {@code reboot.check}. */
+            CHECK
+        }
+    }
 
     /** A request that needs the checkpoint directory. Except for {@link Hibernate}, any node can answer it. */
     sealed interface OfStorage extends JobRequest {}

@@ -404,7 +404,9 @@ public final class NodeRequests implements Peers, AutoCloseable {
                 && !q.request().isOfRelease02()
                 && !storesJobs(node)) {
             return CompletableFuture.completedFuture(new ControlMessage.ErrorAnswer(
-                    q.id(), "other-release", "node " + node + " runs a release before 0.3, which cannot store jobs"));
+                    q.id(),
+                    "other-release",
+                    "node " + node + " runs a release before 0.3, which can neither store jobs nor reboot"));
         }
         try {
             access.check(node, request);

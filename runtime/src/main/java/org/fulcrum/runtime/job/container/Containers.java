@@ -42,7 +42,7 @@ public final class Containers {
             if (container == null
                     && kinship.isAlive()
                     && !MemberChecks.isSame("ns/user", pid, scope.model())
-                    && !MemberChecks.isSame("ns/mnt", pid, scope.model())) {
+                    && !MemberChecks.isSame("ns/mnt", pid, scope.mountModel())) {
                 container = examine(pid);
                 all.add(container);
             }
@@ -74,7 +74,7 @@ public final class Containers {
                 new ArrayList<>(),
                 innerId(pid, "uid_map"),
                 innerId(pid, "gid_map"),
-                new MountPlan(mounts(pid), mounts(scope.model())));
+                new MountPlan(mounts(pid), mounts(scope.mountModel())));
     }
 
     private static String mounts(int pid) throws IOException {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,9 +58,12 @@ final class FileSources {
     private final FileHashes hashes;
     private final FileTarget target;
     private final Sharing sharing;
+    private final Predicate<String> isProvided;
     private final Map<FileIdentity, FileIdentity.Match> matches = new HashMap<>();
 
-    FileSources(UserAgent agent, FileHashes hashes, FileTarget target) {
+    /** {@code isProvided} tests whether the new home will get a file by other means. */
+    FileSources(UserAgent agent, FileHashes hashes, FileTarget target, Predicate<String> isProvided) {
+        this.isProvided = isProvided;
         this.agent = agent;
         this.hashes = hashes;
         this.target = target;
@@ -195,7 +199,7 @@ final class FileSources {
             return new JobFile.Local(file.path()); // a directory of the system
         }
         requireCopyable(file);
-        if (hasPath && same.isEmpty() && file.has(Use.OPEN)) {
+        if (hasPath && same.isEmpty() && file.has(Use.OPEN) && !isProvided.test(file.path())) {
             inventory
                     .findings()
                     .warn(

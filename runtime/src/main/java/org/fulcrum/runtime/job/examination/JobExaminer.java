@@ -35,6 +35,10 @@ public final class JobExaminer implements AutoCloseable {
     private final JobParticipant participant;
     private final boolean nohup;
     private final FileTarget target;
+
+    /** A process whose mounts give the job scratch directories of its own; 0 if the job has those of the node. */
+    private final int ownMountsPid;
+
     private final Agent root;
     private final UserAgent agent;
     private final FileSources sources;
@@ -64,15 +68,18 @@ public final class JobExaminer implements AutoCloseable {
         if (user.uid() != job.uid()) {
             throw new IOException("its first process now belongs to another user");
         }
+        ownMountsPid = job.keeperPid() != 0
+                ? job.keeperPid()
+                : participant.mountModel().orElse(0);
         root = Agent.start(node.programs());
         try {
-            agent = new UserAgent(root.fork(0, 0, SIGCHLD), user, job.keeperPid());
+            agent = new UserAgent(root.fork(0, 0, SIGCHLD), user, ownMountsPid);
         } catch (RuntimeException e) {
             root.close();
             throw e;
         }
-        sources = new FileSources(agent, node.hashes(), target);
-        scratch = new JobScratch(job, agent, node.neighbours());
+        sources = new FileSources(agent, node.hashes(), target, participant::provides);
+        scratch = new JobScratch(job, ownMountsPid != 0, agent, node.neighbours());
     }
 
     /** Returns an agent of root. */
@@ -96,6 +103,7 @@ public final class JobExaminer implements AutoCloseable {
                 job.firstPid(),
                 agent.user(),
                 job.keeperPid() == 0 ? JobUnits.parent() : job.keeperPid(),
+                ownMountsPid == 0 ? JobUnits.parent() : ownMountsPid,
                 sources.scratchDirectories(node.scratchDirectories()),
                 nohup,
                 job.outputName(),
@@ -115,7 +123,7 @@ public final class JobExaminer implements AutoCloseable {
             long sinceMillis = job.keeperPid() == 0 ? job.startedMillis() - START_TOLERANCE_MILLIS : 0;
             SystemVObjects systemV =
                     new SystemVObjects(agent, members, inventory.attachments(), sinceMillis, inventory.findings());
-            ScratchListing listing = scratch.list(inventory, sinceMillis);
+            ScratchListing listing = scratch.list(inventory, ownMountsPid == 0 ? sinceMillis : 0);
             sources.avoidWatched(inventory);
             sources.checkTemporaryDirectories(members, inventory);
             sources.compare(inventory, waitsForHashes);

@@ -204,7 +204,10 @@ public final class JobInventory implements AutoCloseable {
         containers.add(pid, parent, family.getLast());
         if (!isZombie) {
             MemberChecks.check(
-                    pid, containers.of(pid).map(Containers.Found::firstPid).orElse(scope.model()), scope, findings);
+                    pid,
+                    containers.of(pid).map(Containers.Found::firstPid).orElse(scope.mountModel()),
+                    scope,
+                    findings);
             readDescriptors(pid);
         }
     }

@@ -29,10 +29,12 @@ final class JobScratch {
 
     private final Supplier<List<ScratchClaims.Claimant>> neighbours;
     private final Job job;
+    private final boolean hasOwnDirectories;
     private final UserAgent agent;
     private @Nullable ScratchClaims claims;
 
-    JobScratch(Job job, UserAgent agent, Supplier<List<ScratchClaims.Claimant>> neighbours) {
+    JobScratch(Job job, boolean hasOwnDirectories, UserAgent agent, Supplier<List<ScratchClaims.Claimant>> neighbours) {
+        this.hasOwnDirectories = hasOwnDirectories;
         this.neighbours = neighbours;
         this.job = job;
         this.agent = agent;
@@ -54,7 +56,7 @@ final class JobScratch {
         }
         for (String directory : listing.unreadable()) {
             if (claims(inventory).job().names().reaches(directory)
-                    || job.keeperPid() != 0
+                    || hasOwnDirectories
                     || isNew(directory, sinceMillis)) {
                 findings.block(
                         Obstacle.SCRATCH,
@@ -83,7 +85,7 @@ final class JobScratch {
      */
     private ScratchClaims claims(JobInventory inventory) {
         if (claims == null) {
-            claims = job.keeperPid() != 0 || inventory.scope().isFrozen() ? ScratchClaims.none() : search(inventory);
+            claims = hasOwnDirectories || inventory.scope().isFrozen() ? ScratchClaims.none() : search(inventory);
         }
         return claims;
     }

@@ -78,7 +78,7 @@ public final class MemberChecks {
         return UNCONFINED.matcher(label.replace('\0', ' ').strip()).matches();
     }
 
-    /** {@code firstOfContainer} is the scope's model for a process outside all containers. */
+    /** {@code firstOfContainer} is the scope's model of the mounts for a process outside all containers. */
     public static void check(int pid, int firstOfContainer, JobScope scope, JobFindings findings) throws IOException {
         JobUser user = scope.user();
         String model = status(scope.model());

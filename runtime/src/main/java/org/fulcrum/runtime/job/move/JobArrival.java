@@ -105,7 +105,7 @@ public final class JobArrival implements AutoCloseable {
     }
 
     private void begin(JobMessage.Begin begin) throws IOException {
-        participant.beforeBuild(root().localPid());
+        participant.beforeBuild(root());
         handover = handovers.begin(new MoveRecord(
                 begin.moveId(),
                 JobHandover.BUILDING,

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.job.move;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -57,8 +58,14 @@ public interface JobMoves extends JobTransport {
      */
     OptionalInt waitStatus(Job job);
 
-    /** Returns the directories with the scratch files of a job that has moved to this node, as far as they exist. */
-    List<String> scratchDirectories(Job job);
+    /**
+     * Returns the scratch directories of this node, each with the private version of a job that has moved here, as far
+     * as that exists.
+     */
+    Map<String, String> scratchDirectories(Job job);
+
+    /** Removes a directory with the rights of a job that has moved to this node. */
+    void removeTree(Job job, String path);
 
     /** Returns the state of the files of a job whose first home is this node. Empty if there is nothing to report. */
     Optional<ReturnState> returnOf(String jobId);

@@ -32,6 +32,16 @@ public interface JobTransport {
         return _ -> true;
     }
 
+    /**
+     * Follows each failed attempt of a drain. The transport may now ask for room, which {@link #waitOf} then reports.
+     */
+    default void seekRoom(Job job, MoveResult failure, boolean isTemporary) {}
+
+    /** Returns what a job waits for, outside of Fulcrum. A drain leaves the job alone meanwhile. Does not block. */
+    default Optional<String> waitOf(Job job) {
+        return Optional.empty();
+    }
+
     /** Returns whether a move that has failed has cost no more than a freeze. */
     default boolean rollsBackCheaply() {
         return true;

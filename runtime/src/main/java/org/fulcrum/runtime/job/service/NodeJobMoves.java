@@ -47,6 +47,7 @@ import org.fulcrum.runtime.job.move.StoreDestination;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.log.Failures;
@@ -203,7 +204,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     private JobDestination destination(Job job, String node, Options options) throws IOException {
         return node.equals(Job.STORAGE)
-                ? new StoreDestination(context(), job, options.cause() == MoveCause.DRAIN)
+                ? new StoreDestination(context(), job, options.cause() != MoveCause.ORDER)
                 : new NodeDestination(context(), job, node);
     }
 
@@ -322,12 +323,19 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     }
 
     @Override
-    public List<String> scratchDirectories(Job job) {
+    public Map<String, String> scratchDirectories(Job job) {
         return started.flatMap(_ -> records.arrivalOf(job))
-                .map(arrival ->
-                        List.copyOf(arrival.scratchPlaces(context().home().scratchDirectories())
-                                .values()))
-                .orElse(List.of());
+                .map(arrival -> arrival.scratchPlaces(context().home().scratchDirectories()))
+                .orElse(Map.of());
+    }
+
+    @Override
+    public void removeTree(Job job, String path) {
+        records.arrivalOf(job).ifPresent(arrival -> {
+            try (UserAgent agent = context().agentOf(arrival.user(), 0)) {
+                agent.removeTree(path);
+            }
+        });
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
@@ -18,6 +19,8 @@ import org.fulcrum.runtime.security.Action;
  * @param detail target, reason or new values
  */
 public record Operation(Action action, String node, Optional<ProcessKey> process, String detail) {
+    private static final int MAX_ORDER_CHARS = 1_000;
+
     /** Returns an operation on a process. */
     public static Operation on(Action action, String home, int pid, String detail) {
         return new Operation(action, home, pid > 0 ? Optional.of(new ProcessKey(home, pid)) : Optional.empty(), detail);
@@ -100,6 +103,16 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
             case JobRequest.CancelResume r -> on(Action.CANCEL, node, "job " + r.job());
             case JobRequest.KillStored r ->
                 on(Action.KILL, node, "stored job " + r.job() + " with signal " + r.signal());
+            case JobRequest.CancelHandover r -> on(Action.CANCEL, node, r.pid(), "job " + r.job());
+            case JobRequest.Preempt r -> on(Action.NODE_REQUEST, node, "preempt Slurm job " + r.slurmId());
+            case JobRequest.Reboot r ->
+                switch (r.step()) {
+                    case ORDER -> on(Action.REBOOT, node, PlainText.shortened(r.json(), MAX_ORDER_CHARS));
+                    case CANCEL -> on(Action.REBOOT, node, "--cancel");
+                    case RESTART -> on(Action.REBOOT, node, "run reboot.command");
+                    case STATUS -> on(Action.VIEW, node, "reboot");
+                    case PREVIEW, COPY, PROBE, CHECK -> on(Action.NODE_REQUEST, node, "a step of a reboot");
+                };
             case JobRequest.CheckStore r ->
                 r.reseals()
                         ? on(Action.KEY, node, "seal the stored jobs again")

@@ -18,16 +18,17 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /** Converts records to JSON, compressed with gzip and written in Base64, and back. */
-final class PackedJson {
+public final class PackedJson {
 
     /** Max size of unpacked JSON, bytes. */
     private static final int MAX_BYTES = 32 * 1024 * 1024;
 
-    static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
+    public static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
     private PackedJson() {}
 
-    static String pack(Object value) {
+    /** Returns a value as a packed text. */
+    public static String pack(Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (Writer out = new OutputStreamWriter(new GZIPOutputStream(bytes), StandardCharsets.UTF_8)) {
             GSON.toJson(value, out);
@@ -38,7 +39,7 @@ final class PackedJson {
     }
 
     /** Returns the value in a packed text; empty if the text is damaged. */
-    static <T> Optional<T> unpack(String packed, Class<T> type) {
+    public static <T> Optional<T> unpack(String packed, Class<T> type) {
         try (InputStream in =
                 new GZIPInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(packed)))) {
             return parse(new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8), type);

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.node.cli.cluster.DrainVerb;
 import org.fulcrum.runtime.node.cli.cluster.EventsVerb;
 import org.fulcrum.runtime.node.cli.cluster.NodesVerb;
 import org.fulcrum.runtime.node.cli.cluster.PolicyVerb;
+import org.fulcrum.runtime.node.cli.cluster.RebootVerb;
 import org.fulcrum.runtime.node.cli.cluster.SimulateVerb;
 import org.fulcrum.runtime.node.cli.cluster.SiteVerb;
 import org.fulcrum.runtime.node.cli.cluster.SitesVerb;
@@ -122,6 +123,7 @@ public final class CommandTree {
         verbs.put("drain", DrainVerb::new);
         verbs.put("cordon", CordonVerb::new);
         verbs.put("undrain", UndrainVerb::new);
+        verbs.put("reboot", RebootVerb::new);
         verbs.put("key", KeyVerb::new);
         verbs.put("events", EventsVerb::new);
         verbs.put("sdk", SdkVerb::new);

@@ -37,6 +37,8 @@ import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
+import org.fulcrum.runtime.slurm.SlurmRules;
+import org.fulcrum.runtime.slurm.SlurmTime;
 
 /**
  * Reads a {@link NodeConfig} from a properties file. Unknown keys are errors, because most of them are typing errors.
@@ -120,7 +122,30 @@ public final class ConfigFile {
                 word("slurm.moves", "allocation", "allocation|site", "allocation or site")
                         .equals("site"),
                 checkpointDirectory(),
-                entries.path("checkpoint.key"));
+                entries.path("checkpoint.key"),
+                slurmRules(),
+                new NodeConfig.RebootRules(
+                        value("reboot.command", "").strip(),
+                        value("reboot.check", "").strip(),
+                        seconds("reboot.timeout", NodeConfig.RebootRules.DEFAULT.timeout())));
+    }
+
+    private SlurmRules slurmRules() throws InvalidFileException {
+        String follow = word(
+                "slurm.follow",
+                "off",
+                "|off|(reboot|drain)([, ]+(reboot|drain))?",
+                "off, or reboot and drain separated by a comma");
+        String total = value("slurm.total.time", "off");
+        return new SlurmRules(
+                follow.contains("reboot"),
+                follow.contains("drain"),
+                total.matches("(?i)|off")
+                        ? Duration.ZERO
+                        : SlurmTime.parse(total)
+                                .or(() -> Durations.parseSeconds(total))
+                                .orElseThrow(() -> entries.wrong(
+                                        "slurm.total.time", total, "off, or a time as in Slurm, such as 7-00:00")));
     }
 
     private Optional<Path> checkpointDirectory() throws InvalidFileException {

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.config;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -23,6 +24,7 @@ import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.SealKeys;
 import org.fulcrum.runtime.security.SecuritySettings;
+import org.fulcrum.runtime.slurm.SlurmRules;
 
 /**
  * The configuration of a node. {@link ConfigFile} reads the configuration from a file.
@@ -64,6 +66,8 @@ import org.fulcrum.runtime.security.SecuritySettings;
  *     automatically; default: no
  * @param checkpointDirectory {@code checkpoint.directory}: directory on shared storage for stored jobs; default: none
  * @param checkpointKey {@code checkpoint.key}: the key that seals stored jobs; default: the cluster key
+ * @param slurm {@code slurm.follow} and {@code slurm.total.time}
+ * @param reboot {@code reboot.command}, {@code reboot.check} and {@code reboot.timeout}
  */
 public record NodeConfig(
         String name,
@@ -91,7 +95,21 @@ public record NodeConfig(
         OutageTimeouts timeouts,
         boolean slurmJobsMaySpread,
         Optional<Path> checkpointDirectory,
-        Optional<Path> checkpointKey) {
+        Optional<Path> checkpointKey,
+        SlurmRules slurm,
+        RebootRules reboot) {
+    /**
+     * How this machine takes part in a rolling reboot. Both programs are lines for /bin/sh.
+     *
+     * @param command {@code reboot.command}: reboots the machine; default: none, so that the node cannot be rebooted
+     * @param check {@code reboot.check}: succeeds if the machine is healthy; default: none
+     * @param timeout {@code reboot.timeout}: max time for the reboot, and again for the check; default: 15 min
+     */
+    public record RebootRules(String command, String check, Duration timeout) {
+        /** The node cannot be rebooted. */
+        public static final RebootRules DEFAULT = new RebootRules("", "", Duration.ofMinutes(15));
+    }
+
     /**
      * Decides where processes continue when the node stops normally.
      *

@@ -54,8 +54,21 @@ public final class Doctor {
                 ProcessHandle.current().pid());
         new RightsCheck(Path.of("/proc/sys"), results).run(pid);
         new MemoryCheck(results).run(pid, status.isPresent());
-        config.filter(valid -> !valid.observer()).ifPresent(valid -> new SlurmCheck(valid.name(), results).run());
+        config.filter(valid -> !valid.observer()).ifPresent(valid -> new SlurmCheck(valid, results).run());
         config.ifPresent(valid -> checkNode(valid, status));
+    }
+
+    /**
+     * Lets a small job of Slurm move from this node to another one. {@link #run} reports a configuration that has
+     * errors.
+     */
+    public void tryMove() {
+        try {
+            NodeConfig config = ConfigFile.parse(file, Files.exists(file) ? TextFile.read(file) : "");
+            results.accept(new SlurmTrial(config.name(), config.socketPath()).run());
+        } catch (InvalidFileException | IOException unusable) {
+            results.accept(Level.NOTE.of("slurm", "no move is tried without a valid configuration", "correct " + file));
+        }
     }
 
     private Optional<NodeConfig> readConfig(Optional<Seed> first) {

@@ -3,15 +3,20 @@ package org.fulcrum.runtime.node.doctor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.node.config.Diagnosis;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
+import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.slurm.PowerSaving;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmNode;
+import org.fulcrum.runtime.slurm.SlurmPartition;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 
 /** Checks how a node works with Slurm. Reports nothing on a machine without Slurm. */
-record SlurmCheck(String node, Consumer<Diagnosis> results) {
+record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
     private static final String CHECK = "slurm";
     private static final String MANUAL = "follow docs/administrators/slurm.md";
 
@@ -25,12 +30,13 @@ record SlurmCheck(String node, Consumer<Diagnosis> results) {
             return;
         }
         try {
-            if (SlurmController.node(node).isPresent()) {
-                checkSettings(SlurmController.settings());
+            Optional<SlurmNode> node = SlurmController.node(config.name());
+            if (node.isPresent()) {
+                checkSettings(SlurmController.settings(), node.get());
             } else {
                 warnIf(
                         hasDaemon,
-                        "slurmd runs, but Slurm has no node " + SlurmController.slurmName(node)
+                        "slurmd runs, but Slurm has no node " + SlurmController.slurmName(config.name())
                                 + ", so guests ignore Slurm",
                         "set node.name to the name of this node in Slurm");
             }
@@ -39,7 +45,7 @@ record SlurmCheck(String node, Consumer<Diagnosis> results) {
         }
     }
 
-    private void checkSettings(SlurmSettings settings) {
+    private void checkSettings(SlurmSettings settings, SlurmNode node) throws IOException {
         results.accept(Diagnosis.ok(
                 CHECK,
                 "Slurm " + settings.get("SLURM_VERSION")
@@ -48,7 +54,7 @@ record SlurmCheck(String node, Consumer<Diagnosis> results) {
                 !settings.get("TaskPlugin").contains("cgroup"),
                 "without task/cgroup, Fulcrum sees neither the processors nor the memory limit of a job",
                 "add task/cgroup to TaskPlugin, with ConstrainCores=yes and ConstrainRAMSpace=yes");
-        if (!settings.hasProlog(node)) {
+        if (!settings.hasProlog(config.name())) {
             results.accept(Level.NOTE.of(
                     CHECK, "a job may start while guests are still leaving", "let the Prolog run fulcrum-slurm"));
         }
@@ -56,17 +62,49 @@ record SlurmCheck(String node, Consumer<Diagnosis> results) {
             results.accept(Level.NOTE.of(CHECK, "jobs of Slurm cannot change their node", "to allow this, " + MANUAL));
             return;
         }
-        List<SlurmSettings.Problem> problems = new ArrayList<>(settings.handoverObstacles(node));
+        List<SlurmSettings.Problem> problems =
+                new ArrayList<>(settings.trackingObstacle().stream().toList());
+        problems.addAll(settings.epilogObstacles(config.name()));
         if (!settings.appendsOutput()) {
             problems.add(new SlurmSettings.Problem(
                     "only jobs with --open-mode=append can change their node", "set JobFileAppend=1"));
         }
         problems.addAll(settings.handoverRisks());
+        problems.addAll(siteProblems(settings, node));
         problems.forEach(problem -> warnIf(true, problem.text(), problem.fix()));
         if (problems.isEmpty()) {
             results.accept(
                     Diagnosis.ok(CHECK, "no setting keeps batch jobs with Fulcrum's proxy from changing their node"));
         }
+    }
+
+    private List<SlurmSettings.Problem> siteProblems(SlurmSettings settings, SlurmNode node) throws IOException {
+        List<SlurmSettings.Problem> problems = new ArrayList<>();
+        List<SlurmPartition> partitions = SlurmController.partitions();
+        partitions.stream()
+                .filter(partition -> node.partitions().contains(partition.name()) && !partition.startsJobs())
+                .forEach(partition -> problems.add(new SlurmSettings.Problem(
+                        "the partition " + partition.name() + " is closed, so its jobs can only hibernate",
+                        "open it")));
+        PowerSaving.idleLimit(settings, node, partitions)
+                .filter(limit -> limit.compareTo(PowerSaving.HANDOVER_TIME) <= 0)
+                .ifPresent(limit -> problems.add(new SlurmSettings.Problem(
+                        "Slurm powers this node down " + limit.toSeconds()
+                                + " s after a requeue, so its jobs can only hibernate",
+                        "raise SuspendTime above " + PowerSaving.HANDOVER_TIME.toSeconds() + " s")));
+        if (config.checkpointDirectory().isEmpty()) {
+            settings.privateDirectories()
+                    .ifPresent(setting -> problems.add(new SlurmSettings.Problem(
+                            "with " + setting
+                                    + ", jobs may have private directories, and can then move only through storage",
+                            "set checkpoint.directory")));
+            if (config.slurm().followsReboots()
+                    || !config.slurm().maxTotalTime().isZero()) {
+                problems.add(new SlurmSettings.Problem(
+                        "slurm.follow=reboot and slurm.total.time must store jobs", "set checkpoint.directory"));
+            }
+        }
+        return problems;
     }
 
     private void warnIf(boolean applies, String text, String fix) {

@@ -115,7 +115,7 @@ final class JobDrain {
     }
 
     private boolean isDue(Job job) {
-        if (flights.containsKey(job.id())) {
+        if (flights.containsKey(job.id()) || waitOf(job).isPresent()) {
             return false;
         }
         Failure last = failures.get(job.id());
@@ -162,7 +162,11 @@ final class JobDrain {
             }
             result.warnings().forEach(warning -> storeWarning(id, warning));
             if (!result.succeeded()) {
-                storeFailure(id, result.describe(), JobMover.isTemporary(result));
+                mover.transports().apply(order.job()).seekRoom(order.job(), result, JobMover.isTemporary(result));
+                storeFailure(
+                        id,
+                        result.describe(),
+                        JobMover.isTemporary(result) || waitOf(order.job()).isPresent());
             }
         } catch (OperatorException failed) {
             storeFailure(id, Failures.describe(failed), false);
@@ -221,6 +225,11 @@ final class JobDrain {
                                 : Math.min(2 * last.pauseMillis, MAX_RETRY_MILLIS)));
     }
 
+    /** Returns what a job waits for, besides its turn. */
+    Optional<String> waitOf(Job job) {
+        return mover.transports().apply(job).waitOf(job);
+    }
+
     /** Returns why the latest move of a job has failed. */
     Optional<String> obstacle(String id) {
         return Optional.ofNullable(failures.get(id)).map(Failure::text);
@@ -246,8 +255,13 @@ final class JobDrain {
                         mover.transports().apply(job).explain(job, Optional.of(Job.STORAGE), options(order, job, 1)));
             }
             Verdict verdict = preview.verdict();
+            if (verdict.possible()) {
+                mover.targets().prefer(job.id(), preview.target());
+            }
             steps.add(new JobDrainPlan.Step(
                     job.id(),
+                    job.isOfSlurm() ? (Job.SLURM_PREFIX + job.slurmId() + " " + job.name()).strip() : job.name(),
+                    job.user(),
                     job.command(),
                     verdict.possible() ? preview.target() : null,
                     verdict.estimatedBytes(),

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
@@ -13,10 +14,10 @@ import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.node.slurm.Requeues;
+import org.fulcrum.runtime.node.reboot.Emptying;
+import org.fulcrum.runtime.node.requeue.SlurmJobs;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.scheduling.NodeDrain;
-import org.fulcrum.runtime.security.Caller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,7 @@ final class JobDrainLoop implements AutoCloseable {
 
     private final String self;
     private final NodeDrain nodeDrain;
+    private final SlurmJobs slurm;
     private final JobDrain drain;
     private final SwitchOffCheck check;
     private final Semaphore wakeUps = new Semaphore(0);
@@ -36,12 +38,12 @@ final class JobDrainLoop implements AutoCloseable {
     private volatile List<NodeNeed> needs = UNCHECKED;
     private volatile boolean closed;
 
-    JobDrainLoop(
-            String self, NodeDrain nodeDrain, JobMover mover, Engine engine, CallerTies callers, Requeues requeues) {
+    JobDrainLoop(String self, NodeDrain nodeDrain, JobMover mover, Engine engine, CallerTies callers, SlurmJobs slurm) {
+        this.slurm = slurm;
         this.self = self;
         this.nodeDrain = nodeDrain;
         drain = new JobDrain(mover, this::startMove, () -> System.nanoTime() / 1_000_000);
-        check = new SwitchOffCheck(mover.registry(), mover.moves(), drain, engine, callers, requeues);
+        check = new SwitchOffCheck(mover.registry(), mover.moves(), drain, engine, callers, slurm.needs());
     }
 
     void start() {
@@ -56,12 +58,12 @@ final class JobDrainLoop implements AutoCloseable {
         });
     }
 
-    synchronized NodeAvailability order(JobDrainOrder order, String reason, Caller caller) throws OperatorException {
+    synchronized NodeAvailability order(JobDrainOrder order, String reason, String by) throws OperatorException {
         needs = UNCHECKED;
-        NodeAvailability availability = nodeDrain.changeAvailability(
-                NodeAvailability.Order.DRAIN, reason, caller.toString(), Optional.of(order));
+        NodeAvailability availability =
+                nodeDrain.changeAvailability(NodeAvailability.Order.DRAIN, reason, by, Optional.of(order));
         drain.reset();
-        check.requeues().forgetFailures();
+        slurm.forgetFailures();
         wakeUps.release();
         return availability;
     }
@@ -110,6 +112,19 @@ final class JobDrainLoop implements AutoCloseable {
         List<NodeNeed> all = new ArrayList<>(check.guests(nodeDrain.availability()));
         all.addAll(moveMillis > 0 && !latest.isEmpty() && !latest.equals(UNCHECKED) ? latest : check.needs(isOrdered));
         return new JobDrainState(self, isOrdered, moveMillis, lines(all), shortened(drain.warnings()), all);
+    }
+
+    /** Returns what a reboot must know about the drain. */
+    Emptying switchOffNeeds(IntFunction<String> userNames) {
+        JobDrainState state = state();
+        List<String> unmanaged = state.ordered() && state.needs().isEmpty() ? unmanaged(userNames) : List.of();
+        return new Emptying(
+                state.ordered(),
+                state.needDetails(),
+                Stream.concat(
+                                state.warnings().stream(),
+                                unmanaged.stream().map(line -> "Fulcrum does not manage " + line))
+                        .toList());
     }
 
     SwitchOffAnswer switchOffAnswer() {

@@ -13,9 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param needDetails the same in parts
  */
 public record JobDrainPlan(String node, List<Step> jobs, List<String> needs, List<NodeNeed> needDetails) {
-    /** One job. {@code to} is null if the job would stay, and {@code (storage)} if it would hibernate. */
+    /**
+     * One job. The name of a job of Slurm begins with its id there. {@code to} is null if the job would stay, and
+     * {@code (storage)} if it would hibernate.
+     */
     public record Step(
             String id,
+            String name,
+            String user,
             String command,
             @Nullable String to,
             long bytes,

@@ -26,13 +26,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param managed returns the managed processes of this node
  * @param usageAway returns the usage of a Slurm job on hosts
+ * @param waits returns what a job waits for
  */
 record JobListing(
         String self,
         JobRegistry registry,
         JobMoves moves,
         Supplier<List<ProcessStatus>> managed,
-        Function<String, AwayUsage> usageAway) {
+        Function<String, AwayUsage> usageAway,
+        Function<Job, Optional<String>> waits) {
     /** Returns the jobs that a reader may see: the job with this id, or all jobs if the id is empty. */
     List<JobRow> rows(String id, Visibility view) {
         // An arriving job gets its entry before its move ends. So the moves are read first.
@@ -93,7 +95,7 @@ record JobListing(
                 time(job.startedMillis()),
                 null,
                 null,
-                doubt.orElse(""),
+                doubt.or(() -> waits.apply(job).map(text -> "it " + text)).orElse(""),
                 scratch(job),
                 slurm(job),
                 scratchReturn(job, view),
@@ -172,7 +174,9 @@ record JobListing(
     }
 
     private List<String> scratch(Job job) {
-        return job.keeperPid() == 0 ? List.of() : moves.scratchDirectories(job);
+        return job.keeperPid() == 0
+                ? List.of()
+                : List.copyOf(moves.scratchDirectories(job).values());
     }
 
     private static int shellStatus(int raw) {

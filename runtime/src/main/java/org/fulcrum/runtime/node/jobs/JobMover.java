@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.log.Failures;
@@ -165,10 +166,14 @@ record JobMover(
         };
     }
 
-    /** Returns whether a job could move if only some node had room for it. */
+    /**
+     * Returns whether a job that these reasons keep from other nodes might be stored instead. Storing avoids most
+     * obstacles of Slurm.
+     */
     static boolean lacksRoom(List<Reason> reasons) {
-        return dependOnTarget(
-                reasons.stream().filter(reason -> !reason.equals(NO_NODE)).toList());
+        return dependOnTarget(reasons.stream()
+                .filter(reason -> !reason.equals(NO_NODE) && !reason.code().equals(Obstacle.SLURM.code()))
+                .toList());
     }
 
     static boolean dependOnTarget(List<Reason> reasons) {

@@ -84,6 +84,11 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         return count;
     }
 
+    /** Returns a running job that the caller controls. */
+    Job controlledJob(JobRequest.CancelHandover request, Caller caller) throws OperatorException {
+        return controlledJob(request.job(), request.pid(), caller);
+    }
+
     /** Resumes or discards the frozen copy of a job, and returns the name of this node. */
     String resolve(String id, boolean resumes, Caller caller) throws OperatorException {
         Optional<JobMoves.OpenMove> move = openMove(id);

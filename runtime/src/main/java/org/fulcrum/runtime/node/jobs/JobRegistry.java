@@ -23,10 +23,9 @@ import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.Clocks;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
-import org.fulcrum.runtime.node.slurm.LocalJobs;
+import org.fulcrum.runtime.node.requeue.LocalJobs;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,12 +66,6 @@ final class JobRegistry implements AutoCloseable {
         inherited.stream()
                 .filter(entry -> entry.boot().equals(boot))
                 .forEach(entry -> members.track(entry.job().id(), entry.orphans()));
-    }
-
-    /** Identifies this boot of the machine or of the container. */
-    static String currentBoot() {
-        return KernelFiles.read(Path.of("/proc/sys/kernel/random/boot_id")).strip() + "/"
-                + ProcFs.startTime(1).orElse(0L);
     }
 
     /** Takes over the jobs of the previous runtime, and starts to watch all jobs. */
@@ -335,10 +328,11 @@ final class JobRegistry implements AutoCloseable {
 
     LocalJobs.Fate fateOf(Job job) {
         Optional<JobEntry> entry = entry(job.id());
-        if (entry.filter(found ->
-                        found.stage() == JobEntry.Stage.LEFT || found.job().epoch() > job.epoch())
-                .isPresent()) {
+        if (entry.filter(found -> found.job().epoch() > job.epoch()).isPresent()) {
             return LocalJobs.Fate.HAS_LEFT;
+        }
+        if (entry.filter(found -> found.stage() == JobEntry.Stage.LEFT).isPresent()) {
+            return entry.get().successor().equals(Job.STORAGE) ? LocalJobs.Fate.IS_STORED : LocalJobs.Fate.HAS_LEFT;
         }
         return entry.filter(JobEntry::isRunning).isPresent() ? LocalJobs.Fate.RUNS_HERE : LocalJobs.Fate.HAS_ENDED;
     }

@@ -17,33 +17,56 @@ import org.fulcrum.runtime.platform.NodeReading;
  */
 final class JobTargets {
     private static final long COUNTED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long PREFERRED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /** Another node of the site that accepts processes. A silent node may be off. */
     record Candidate(String name, NodeReading reading, boolean isSilent) {}
 
+    private record Preference(String node, long atNanos) {}
+
     private record Assignment(String node, JobSize size, long atNanos) {}
 
     private final Supplier<List<Candidate>> candidates;
+    private final Predicate<String> mustBeEmptied;
     private final Map<String, Assignment> assignments = new HashMap<>();
+    private final Map<String, Preference> preferences = new HashMap<>();
 
     JobTargets(Supplier<List<Candidate>> candidates) {
+        this(candidates, _ -> false);
+    }
+
+    /** {@code mustBeEmptied} tests whether a job would soon have to leave a node again. */
+    JobTargets(Supplier<List<Candidate>> candidates, Predicate<String> mustBeEmptied) {
         this.candidates = candidates;
+        this.mustBeEmptied = mustBeEmptied;
     }
 
     /** Returns a separate instance for a preview, whose choices do not count here. */
     JobTargets preview() {
-        return new JobTargets(candidates);
+        return new JobTargets(candidates, mustBeEmptied);
+    }
+
+    /** Lets a job go to the node that a plan has named, if that node has room within 5 min. */
+    synchronized void prefer(String jobId, String node) {
+        long now = System.nanoTime();
+        preferences.values().removeIf(preference -> now - preference.atNanos > PREFERRED_NANOS);
+        preferences.put(jobId, new Preference(node, now));
     }
 
     /** Chooses the node with the lowest load per speed. Silent nodes and nodes with too little memory come last. */
     synchronized Optional<String> choose(String jobId, JobSize size, Predicate<String> isAllowed) {
         long now = System.nanoTime();
         assignments.values().removeIf(assignment -> now - assignment.atNanos > COUNTED_NANOS);
+        Optional<String> planned = Optional.ofNullable(preferences.remove(jobId))
+                .filter(preference -> now - preference.atNanos <= PREFERRED_NANOS)
+                .map(Preference::node);
         Optional<String> best = candidates.get().stream()
                 .filter(node -> isAllowed.test(node.name))
                 .min(Comparator.comparing(Candidate::isSilent)
                         .thenComparing(node ->
                                 node.reading.memoryAvailableBytes() < size.bytes() + assigned(node, JobSize::bytes))
+                        .thenComparing(node -> mustBeEmptied.test(node.name))
+                        .thenComparing(node -> !planned.equals(Optional.of(node.name)))
                         .thenComparingDouble(
                                 node -> (node.reading.demand() + size.demand() + assigned(node, JobSize::demand))
                                         / capacity(node.reading))

@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.node.jobs;
 
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,13 +19,16 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.archive.NodeArchive;
+import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
-import org.fulcrum.runtime.node.slurm.LocalJobs;
+import org.fulcrum.runtime.node.reboot.NodeReboots;
+import org.fulcrum.runtime.node.requeue.SlurmJobs;
 import org.fulcrum.runtime.node.slurm.NodeSlurm;
-import org.fulcrum.runtime.node.slurm.Requeues;
+import org.fulcrum.runtime.node.slurm.SlurmWatch;
 import org.fulcrum.runtime.node.socket.ApiJson;
 import org.fulcrum.runtime.remotestart.JobConnections;
 import org.fulcrum.runtime.remotestart.JobRules;
@@ -38,7 +40,7 @@ import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.RoleResolver;
 
 /** Connects the parts that handle the jobs of a node, and answers requests about these jobs. Thread-safe. */
-public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, AutoCloseable {
+public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseable {
     /**
      * The other parts of the node.
      *
@@ -55,7 +57,8 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
             NodeArchive archive,
             NodeSlurm slurm,
             InetSocketAddress streamPort,
-            Optional<JobStore> store) {}
+            Optional<JobStore> store,
+            NodeReboots reboots) {}
 
     private final String self;
     private final Parts parts;
@@ -66,37 +69,72 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     private final JobOrders orders;
     private final JobOverview overview;
     private final JobDrainLoop drain;
-    private final Requeues requeues;
+    private final SlurmJobs slurm;
     private final StoredJobs stored;
     private final StoreWatch storeWatch;
 
     /** Reads the stored jobs. */
-    public NodeJobs(Parts parts, Path stateDirectory) {
+    public NodeJobs(Parts parts, LiveConfig config) {
         this.parts = parts;
         self = parts.membership.name();
         site = new SiteJobs(parts.membership);
         events = new JobEvents(parts.archive::jobChanged);
-        registry = new JobRegistry(stateDirectory, parts.moves, JobRegistry.currentBoot(), events::lost);
-        listing = new JobListing(self, registry, parts.moves, parts.engine::homeProcesses, parts.slurm::usageAway);
-        requeues = parts.slurm.requeues(parts.moves, this);
-        overview = new JobOverview(listing, requeues::transportOf);
+        registry = new JobRegistry(
+                config.current().stateDirectory(), parts.moves, KernelFiles.currentBoot(), events::lost);
+        slurm = new SlurmJobs(
+                self,
+                parts.moves,
+                new JobsForSlurm(self, parts, registry, site, this::mover, this::stored),
+                parts.slurm.watch(),
+                config.current(),
+                () -> config.current().slurm().maxTotalTime());
+        listing = new JobListing(
+                self,
+                registry,
+                parts.moves,
+                parts.engine::homeProcesses,
+                parts.slurm::usageAway,
+                job -> slurm.transportOf(job).waitOf(job));
+        overview = new JobOverview(listing, slurm::transportOf);
         JobMover mover = new JobMover(
-                registry, parts.moves, requeues::transportOf, new JobTargets(this::candidates), events::moveEnded);
+                registry,
+                parts.moves,
+                slurm::transportOf,
+                new JobTargets(this::candidates, parts.reboots::awaitsReboot),
+                events::moveEnded);
         orders = new JobOrders(self, registry, parts.moves, mover, events, site);
         stored = new StoredJobs(
-                self, parts.store, parts.moves, site, new JobTargets(this::openNodes), events, this::userName);
-        storeWatch = new StoreWatch(stored, this::openNodes);
+                self,
+                parts.store,
+                parts.moves,
+                site,
+                new JobTargets(this::openNodes, parts.reboots::awaitsReboot),
+                events,
+                this::userName,
+                slurm.stored());
+        storeWatch = new StoreWatch(stored, this::openNodes, slurm::findPreemptedJobs);
         drain = new JobDrainLoop(
-                self, parts.nodeDrain, mover, parts.engine, new CallerTies(parts.moves, parts.connections), requeues);
+                self, parts.nodeDrain, mover, parts.engine, new CallerTies(parts.moves, parts.connections), slurm);
+    }
+
+    private JobMover mover() {
+        return orders.mover();
+    }
+
+    private StoredJobs stored() {
+        return stored;
     }
 
     /** Continues the work of the previous runtime. The moves come first, because a missing job may have left. */
     public void start() {
         parts.moves.start(this);
         registry.start();
-        requeues.start();
+        slurm.start();
         drain.start();
+        parts.slurm.follow(reason -> drain.order(
+                new JobDrainOrder(false, Optional.empty(), parts.store.isPresent()), reason, SlurmWatch.SLURM));
         storeWatch.start();
+        parts.reboots.start();
     }
 
     public JobStarts starts() {
@@ -109,6 +147,10 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
 
     public JobMoves moves() {
         return parts.moves;
+    }
+
+    public SlurmJobs slurm() {
+        return slurm;
     }
 
     public StoreWatch storeWatch() {
@@ -194,7 +236,7 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
                                 ? orders.resolve(r.job(), r.resumes(), caller)
                                 : stored.resolve(r, caller));
             case JobRequest.Drain r -> {
-                NodeAvailability availability = drain.order(drainOrder(r.options()), r.reason(), caller);
+                NodeAvailability availability = drain.order(drainOrder(r.options()), r.reason(), caller.toString());
                 parts.membership.refreshOwnReport();
                 yield new ControlMessage.AvailabilityAnswer(id, availability);
             }
@@ -209,6 +251,13 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
             case JobRequest.CancelResume r -> json(id, stored.cancelResume(r.job(), caller));
             case JobRequest.KillStored r -> json(id, stored.kill(r, caller));
             case JobRequest.CheckStore r -> json(id, stored.check(r.reseals()));
+            case JobRequest.CancelHandover r -> json(id, slurm.cancel(orders.controlledJob(r, caller), caller));
+            case JobRequest.Preempt r -> {
+                slurm.preempt(r.slurmId());
+                yield json(id, self);
+            }
+            case JobRequest.Reboot r ->
+                json(id, parts.reboots.answer(r, caller, () -> drain.switchOffNeeds(this::userName)));
         };
     }
 
@@ -281,7 +330,7 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     @Override
     public Optional<String> refusal(Job job) {
         NodeAvailability availability = parts.nodeDrain.availability();
-        if (!availability.isOpen()) {
+        if (!availability.isOpen() && !slurm.isAwaited(job)) { // Slurm starts any other job on such a node, too
             return Optional.of(self + " is " + availability.describe());
         }
         String user = userName(job.uid());
@@ -302,7 +351,7 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
 
     @Override
     public JobParticipant participantOf(Job job) {
-        return requeues.participantOf(job);
+        return slurm.participantOf(job);
     }
 
     @Override
@@ -318,11 +367,6 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     @Override
     public List<String> otherNodes() {
         return site.storingNodes().stream().filter(node -> !node.equals(self)).toList();
-    }
-
-    @Override
-    public Fate fateOf(Job job) {
-        return registry.fateOf(job);
     }
 
     @Override
@@ -355,7 +399,8 @@ public final class NodeJobs implements JobHome, LocalJobs, JobRequest.Handler, A
     public void close() {
         drain.close();
         storeWatch.close();
-        requeues.close();
+        slurm.close();
+        parts.reboots.close();
         registry.close();
     }
 }

@@ -19,7 +19,6 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.store.StoreEntry;
-import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.rules.Finding;
@@ -46,6 +45,7 @@ public final class StoreWatch implements AutoCloseable {
     private static final int MAX_IN_FLIGHT = 8;
 
     private final StoredJobs jobs;
+    private final Runnable ofFirstNode;
     private final Supplier<List<JobTargets.Candidate>> openNodes;
     private final Thread thread =
             Thread.ofPlatform().daemon().name("stored jobs").unstarted(this::run);
@@ -63,7 +63,9 @@ public final class StoreWatch implements AutoCloseable {
 
     private record Retry(long dueNanos, Duration pause) {}
 
-    StoreWatch(StoredJobs jobs, Supplier<List<JobTargets.Candidate>> openNodes) {
+    /** {@code ofFirstNode} is further work that only one node of the site must do. */
+    StoreWatch(StoredJobs jobs, Supplier<List<JobTargets.Candidate>> openNodes, Runnable ofFirstNode) {
+        this.ofFirstNode = ofFirstNode;
         this.jobs = jobs;
         this.openNodes = openNodes;
     }
@@ -145,13 +147,18 @@ public final class StoreWatch implements AutoCloseable {
                             entry.jobId(),
                             entry.user().uid()));
             stored.stream().filter(this::isDue).forEach(this::startResume);
+            jobs.slurm().tend(StoredJobs.slurmJobs(stored));
+            ofFirstNode.run();
         }
         jobs.moves().storage().tidy(entries).stream().findFirst().ifPresent(this::report);
     }
 
     private boolean isDue(StoreEntry entry) {
         Retry retry = retries.get(entry.jobId());
-        return entry.label().filter(StoredJob::resumesAutomatically).isPresent()
+        return entry.label()
+                        .filter(label ->
+                                label.resumesAutomatically() && !label.job().isOfSlurm())
+                        .isPresent()
                 && entry.lease()
                         .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED)
                         .isPresent()

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.Jobs;
@@ -32,6 +33,8 @@ import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.node.requeue.StoredSlurmJobs;
+import org.fulcrum.runtime.node.slurm.AwayUsage;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SealKeys;
@@ -48,7 +51,8 @@ record StoredJobs(
         SiteJobs site,
         JobTargets targets,
         JobEvents events,
-        IntFunction<String> userNames) {
+        IntFunction<String> userNames,
+        StoredSlurmJobs slurm) {
 
     /** A stored job cannot handle a signal. So only the signals count that ask a program to end. */
     private static final Set<Integer> ENDING_SIGNALS = Set.of(SIGHUP, SIGINT, SIGQUIT, SIGKILL, SIGTERM);
@@ -70,13 +74,23 @@ record StoredJobs(
 
     List<JobRow> rowsOf(List<StoreEntry> jobs, Visibility view) {
         List<String> present = jobs.isEmpty() ? List.of() : site.storingNodes();
+        Function<Job, String> waits = slurmJobs(jobs).isEmpty() ? _ -> "" : slurm.descriptions();
         return jobs.stream()
-                .map(entry -> row(entry, present, view))
+                .map(entry -> row(entry, present, waits, view))
                 .filter(row -> view.seesProgramsOf(row.uid()))
                 .toList();
     }
 
-    private JobRow row(StoreEntry entry, List<String> present, Visibility view) {
+    static List<Job> slurmJobs(List<StoreEntry> entries) {
+        return entries.stream()
+                .filter(StoreEntry::isJob)
+                .flatMap(entry -> entry.label().stream())
+                .map(StoredJob::job)
+                .filter(Job::isOfSlurm)
+                .toList();
+    }
+
+    private JobRow row(StoreEntry entry, List<String> present, Function<Job, String> waits, Visibility view) {
         int uid = entry.user().uid();
         Job job = entry.label()
                 .map(label -> label.job().atNextHome())
@@ -96,7 +110,9 @@ record StoredJobs(
         } else if (entry.label().isEmpty()) {
             detail = "it cannot resume, because " + entry.problem();
         } else {
-            detail = image.resumingOn().isEmpty() ? "" : "it is resuming on " + image.resumingOn();
+            detail = !image.resumingOn().isEmpty()
+                    ? "it is resuming on " + image.resumingOn()
+                    : job.isOfSlurm() ? waits.apply(job) : "";
         }
         return new JobRow(
                 job.id(),
@@ -114,7 +130,7 @@ record StoredJobs(
                 null,
                 detail,
                 List.of(),
-                null,
+                job.isOfSlurm() ? new JobRow.Slurm(job.slurmId(), AwayUsage.NONE) : null,
                 null,
                 image);
     }
@@ -147,6 +163,15 @@ record StoredJobs(
 
     MoveResult resume(JobRequest.Resume request, Caller caller) throws OperatorException {
         StoreEntry entry = controlledEntry(request.job(), caller);
+        Optional<StoredJob> ofSlurm = entry.label().filter(label -> label.job().isOfSlurm());
+        if (ofSlurm.isPresent()) {
+            if (!request.to().equals(JobMover.BEST)) {
+                throw new OperatorException(
+                        Obstacle.SLURM.code(),
+                        "Slurm chooses the node of job " + request.job() + "; resume it without a node");
+            }
+            return slurm.resume(ofSlurm.get().job(), ofSlurm.get().memoryBytes(), request.acceptsChangedFiles());
+        }
         if (request.to().equals(self)) {
             return resumeHere(entry, request, caller);
         }
@@ -157,6 +182,13 @@ record StoredJobs(
             throw new OperatorException("unknown-node", request.to() + " is no node of this site; see `fulcrum nodes`");
         }
         return ask(request.to(), request, caller);
+    }
+
+    /** Resumes a job that Slurm has started on this node. */
+    MoveResult resumeInAllocation(String id, boolean acceptsChangedFiles) throws OperatorException {
+        Caller runtime = Caller.runtimeOf(self);
+        return resumeHere(
+                controlledEntry(id, runtime), new JobRequest.Resume(id, self, acceptsChangedFiles, false), runtime);
     }
 
     private MoveResult resumeHere(StoreEntry entry, JobRequest.Resume request, Caller caller) throws OperatorException {
@@ -256,6 +288,7 @@ record StoredJobs(
         }
         moves.storage().end(entry, request.signal());
         entry.label().ifPresent(label -> events.killedInStorage(label.job().atNextHome(), request.signal(), caller));
+        slurmJobs(List.of(entry)).forEach(slurm::cancel);
         return 1;
     }
 

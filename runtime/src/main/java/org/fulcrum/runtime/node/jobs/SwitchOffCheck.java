@@ -18,14 +18,14 @@ import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.process.ProcessStatus;
-import org.fulcrum.runtime.node.slurm.Requeues;
+import org.fulcrum.runtime.node.requeue.SlurmNeeds;
 
 /**
  * Finds everything that would notice if this machine was switched off. The machine is safe to switch off if this class
  * finds nothing. The command line and the console only show its result. Thread-safe.
  */
 record SwitchOffCheck(
-        JobRegistry registry, JobMoves moves, JobDrain drain, Engine engine, CallerTies callers, Requeues requeues) {
+        JobRegistry registry, JobMoves moves, JobDrain drain, Engine engine, CallerTies callers, SlurmNeeds slurm) {
     /** Lower user ids belong to services (login.defs(5)). */
     private static final int FIRST_USER_ID = 1000;
 
@@ -41,16 +41,17 @@ record SwitchOffCheck(
         registry.running().forEach(job -> jobs.putIfAbsent(job.id(), areLeaving ? leaving(job) : staying(job)));
         registry.claimedIds().forEach(id -> jobs.putIfAbsent(id, NodeNeed.moving(id)));
         addOpenMoves(jobs);
-        requeues.handoverNeeds().forEach(need -> jobs.put(need.subject(), need));
+        slurm.ofHandovers().forEach(need -> jobs.put(need.subject(), need));
         List<NodeNeed> needs = new ArrayList<>(jobs.values());
         needs.addAll(lastingNeeds());
-        requeues.drainNeed(areLeaving).ifPresent(needs::add);
+        slurm.ofOpenNode(areLeaving).ifPresent(needs::add);
         return needs;
     }
 
     private NodeNeed leaving(Job job) {
-        return drain.obstacle(job.id())
-                .map(text -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), text))
+        return drain.waitOf(job)
+                .map(text -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), text, true))
+                .or(() -> drain.obstacle(job.id()).map(text -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), text)))
                 .orElse(NodeNeed.waiting(NodeNeed.Kind.JOB, job.id()));
     }
 
@@ -80,7 +81,7 @@ record SwitchOffCheck(
 
     /** Returns the needs that remain if {@code --nohup} also frees all jobs from their callers. */
     List<NodeNeed> processesWithoutJob() {
-        List<NodeNeed> needs = new ArrayList<>(requeues.otherNeeds(registry.running()));
+        List<NodeNeed> needs = new ArrayList<>(slurm.others(registry.running()));
         List<ProcessStatus> managed = engine.homeProcesses();
         Set<Integer> members = allMembers();
         for (ProcessStatus process : managed) {
@@ -124,6 +125,7 @@ record SwitchOffCheck(
                 .forEach(job -> known.addAll(JobMembers.withDescendants(List.of(job.keeperPid()))));
         engine.homeProcesses().forEach(process -> known.add(process.key().pid()));
         known.addAll(callers.connections().processes());
+        known.addAll(slurm.processes());
         engine.guests().forEach(guest -> known.add(guest.localPid()));
         List<String> lines = new ArrayList<>();
         for (int pid : pids) {

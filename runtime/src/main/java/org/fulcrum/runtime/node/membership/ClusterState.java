@@ -174,6 +174,11 @@ public final class ClusterState {
         return minIncarnation;
     }
 
+    /** Lets the next news of this member count as later than all news with this incarnation. */
+    void exceedIncarnation(long known) {
+        minIncarnation = Math.min(GossipEntry.MAX_INCARNATION, known + 1);
+    }
+
     private void step(MemberTable.Event<NodeReport> event) {
         if (event instanceof MemberTable.Event.ReceivedEntry<NodeReport> news
                 && news.entry().isFarewell()) {
@@ -212,7 +217,7 @@ public final class ClusterState {
                         "{}: other members have later news of this node, incarnation {}; using a higher one",
                         self,
                         e.incarnation());
-                minIncarnation = Math.min(GossipEntry.MAX_INCARNATION, e.incarnation() + 1);
+                exceedIncarnation(e.incarnation());
             }
             case MemberTable.Effect.Ignored e -> LOG.debug("{}: old news of {} ignored", self, e.name());
         }

@@ -50,6 +50,7 @@ public final class Heartbeat implements AutoCloseable {
     private final AtomicBoolean changed = new AtomicBoolean();
     private final Thread thread = Thread.ofPlatform().daemon().name("heartbeat").unstarted(this::run);
     private volatile boolean stopped;
+    private volatile boolean isSilent;
     private long sequence;
     private long changes;
 
@@ -88,6 +89,11 @@ public final class Heartbeat implements AutoCloseable {
         }
     }
 
+    /** Sends no further news, or sends news again. */
+    void setSilent(boolean sendsNothing) {
+        isSilent = sendsNothing;
+    }
+
     private void run() {
         long nextMeasure = System.nanoTime();
         while (!stopped) {
@@ -114,6 +120,9 @@ public final class Heartbeat implements AutoCloseable {
         if (measure) {
             measure();
             clusterState.tick();
+        }
+        if (isSilent) {
+            return;
         }
         boolean urgent = changed.getAndSet(false);
         NodeReport report = urgent ? changed() : refreshOwnReport();

@@ -39,6 +39,7 @@ public final class Membership implements AutoCloseable {
     private final PartnerSites partnerSites;
     private final CompletableFuture<Heartbeat> heartbeat = new CompletableFuture<>();
 
+    private volatile boolean isAbsent;
     private volatile Consumer<ControlMessage.ArchiveNews> archiveListener = news -> {};
 
     private Membership(
@@ -114,7 +115,9 @@ public final class Membership implements AutoCloseable {
 
             @Override
             public Optional<NodeReport> ownReport() {
-                return heartbeat.isDone() ? Optional.of(heartbeat.join().refreshOwnReport()) : Optional.empty();
+                return heartbeat.isDone() && !isAbsent
+                        ? Optional.of(heartbeat.join().refreshOwnReport())
+                        : Optional.empty();
             }
         };
     }
@@ -255,13 +258,36 @@ public final class Membership implements AutoCloseable {
         return controlPlane;
     }
 
+    /**
+     * Makes this node leave the cluster for all others, although it keeps running, or makes it return. A machine that
+     * then loses its power does not count as dead.
+     */
+    public void setAbsent(boolean leaves) {
+        isAbsent = leaves;
+        if (leaves) {
+            heartbeat.join().setSilent(true);
+            sendFarewell();
+        } else {
+            clusterState.exceedIncarnation(lastIncarnation());
+            heartbeat.join().setSilent(false);
+            reportUrgently();
+        }
+    }
+
+    private long lastIncarnation() {
+        return Math.max(incarnation, clusterState.minIncarnation());
+    }
+
+    private void sendFarewell() {
+        controlPlane.sendReport(new ControlMessage.Farewell(name, lastIncarnation()), Set.of(), true);
+    }
+
     @Override
     public void close() {
         if (heartbeat.isDone()) {
             heartbeat.join().close();
         }
-        long lastIncarnation = Math.max(incarnation, clusterState.minIncarnation());
-        controlPlane.sendReport(new ControlMessage.Farewell(name, lastIncarnation), Set.of(), true);
+        sendFarewell();
         controlPlane.close();
     }
 }

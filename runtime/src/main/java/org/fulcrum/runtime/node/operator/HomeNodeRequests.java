@@ -144,7 +144,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     public NodeAvailability changeAvailability(NodeAvailability.Order order, String reason, Caller caller)
             throws OperatorException {
         caller.require(Action.of(order));
-        NodeAvailability changed = nodeDrain.changeAvailability(order, reason, caller.toString());
+        NodeAvailability changed = slurm.afterOrder(nodeDrain.changeAvailability(order, reason, caller.toString()));
         // Placement reads the node's own report. The next heartbeat may come after the caller's next command.
         refreshOwnReport.run();
         return changed;

@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -26,16 +28,19 @@ import org.fulcrum.runtime.node.jobs.JobSurvey;
 import org.fulcrum.runtime.node.jobs.SiteJobs;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
+import org.fulcrum.runtime.node.requeue.SlurmJobs;
 
 /**
  * Handles one request about jobs at the local socket: finds the node that is in charge, and asks that node.
  *
+ * @param callerPid the process that has sent the request
  * @param launchedProcess replaces a {@code fulcrum-run} by the process for which it stands in
  */
 record JobVerbs(
         ClusterOperator.MemberParts member,
         Visibility view,
         RequestFields fields,
+        int callerPid,
         UnaryOperator<ProcessKey> launchedProcess,
         MoveReply reply) {
     /** A signal waits at most this time for the end of a move. */
@@ -74,12 +79,30 @@ record JobVerbs(
         JobSurvey survey = fields.optionalText("job").isPresent()
                 ? find(id())
                 : new SiteJobs(member.membership()).survey("", view.reader());
-        JsonObject answer = LocalReplies.ok("jobs", JobJson.GSON.toJsonTree(visibleJobs(survey)));
+        JsonObject answer = LocalReplies.ok(
+                "jobs",
+                JobJson.GSON.toJsonTree(
+                        fields.optionalText("job").isPresent()
+                                ? visibleJobs(survey)
+                                : withoutEndedInSlurm(visibleJobs(survey))));
         answer.add("answered", JobJson.GSON.toJsonTree(survey.answered()));
         answer.add("silent", JobJson.GSON.toJsonTree(survey.silent()));
         answer.addProperty("self", member.self());
         LocalReplies.addCaller(answer, view.reader());
         return answer;
+    }
+
+    /** A former home does not learn of a job's end. But Slurm knows it, even if the last home is off. */
+    private static List<JobRow> withoutEndedInSlurm(List<JobRow> jobs) {
+        Function<JobRow, String> unreachableId =
+                job -> job.slurm() != null && job.state().equals(JobRow.UNREACHABLE)
+                        ? job.slurm().id()
+                        : "";
+        Set<String> ended = SlurmJobs.endedAmong(
+                jobs.stream().map(unreachableId).filter(id -> !id.isEmpty()).collect(Collectors.toSet()));
+        return jobs.stream()
+                .filter(job -> !ended.contains(unreachableId.apply(job)))
+                .toList();
     }
 
     /**
@@ -96,6 +119,10 @@ record JobVerbs(
                 answer.addProperty("pid", job.pid());
             } else if (!job.state().equals(JobRow.UNREACHABLE)) {
                 answer.addProperty("moving", true);
+            }
+            JobRow.Slurm slurm = job.slurm();
+            if (slurm != null && job.state().equals(JobRow.STORED)) {
+                member.nodeParts().ifPresent(node -> node.jobs().slurm().noteProxy(callerPid, id, slurm.id()));
             }
         }
         return answer;
@@ -148,12 +175,29 @@ record JobVerbs(
         JobRow job = knownJob(id());
         JobRow.Stored image = job.stored();
         if (image == null) {
-            return cancel(new ProcessKey(requireLiving(job).home(), job.pid()));
+            return requireLiving(job).slurm() == null
+                    ? cancel(new ProcessKey(job.home(), job.pid()))
+                    : cancelHandover(job);
         }
         if (image.resumingOn().isEmpty()) {
-            throw new OperatorException("not-moving", "no move is in progress");
+            throw new OperatorException(
+                    "not-moving",
+                    "no move is in progress"
+                            + (job.detail().isEmpty() ? "" : "; the job is stored, and " + job.detail()));
         }
         return LocalReplies.ok("to", ask(image.resumingOn(), new JobRequest.CancelResume(job.id())));
+    }
+
+    /** While the processes themselves move, the engine cancels their move. */
+    private JsonObject cancelHandover(JobRow job) throws OperatorException {
+        try {
+            return LocalReplies.ok("to", ask(job.home(), new JobRequest.CancelHandover(job.id(), job.pid())));
+        } catch (OperatorException refused) {
+            if (!Set.of("not-moving", "other-release").contains(refused.code())) {
+                throw refused;
+            }
+            return cancel(new ProcessKey(job.home(), job.pid()));
+        }
     }
 
     private JsonObject cancel(ProcessKey process) throws OperatorException {
@@ -179,7 +223,7 @@ record JobVerbs(
     private JsonObject hibernate() throws OperatorException, IOException {
         JobRow job = knownJob(id());
         JobRow.Stored image = job.stored();
-        if (image != null && image.resumingOn().isEmpty() && job.detail().isEmpty()) {
+        if (image != null && image.resumingOn().isEmpty() && (job.detail().isEmpty() || job.slurm() != null)) {
             JsonObject answer = LocalReplies.ok("job", new JsonPrimitive(job.id()));
             answer.addProperty("accepted", true);
             return answer;
@@ -312,7 +356,7 @@ record JobVerbs(
             return text;
         }
         if (text.startsWith(Job.SLURM_PREFIX)) {
-            return idOfSlurmJob(text.substring(Job.SLURM_PREFIX.length()));
+            return idOfSlurmJob(SlurmJobs.idOf(text.substring(Job.SLURM_PREFIX.length())));
         }
         ProcessKey process = ProcessKey.parse(text, member.self())
                 .map(launchedProcess)

@@ -76,13 +76,16 @@ public final class LocalVerbs implements VerbHandler {
             case "lanes" -> lanes(user);
             case "explain" -> explain(operator, fields);
             case "migrate" -> migrate(operator, fields, progress);
-            case "cancel" -> jobVerbs(operator, fields, progress).cancel();
+            case "cancel" -> jobVerbs(operator, fields, caller, progress).cancel();
             case "terms" -> terms(operator, fields);
             case "node-names" -> NodeVerbs.addresses(member);
             case "standing" -> NodeVerbs.standing(operator, fields);
             case "drain-plan" -> NodeVerbs.plan(operator, fields);
             case "best-nodes" -> NodeVerbs.bestNodes(member, fields, caller.pid());
-            case "slurm-prolog" -> NodeVerbs.slurmProlog(member, user);
+            case "slurm-prolog" -> SlurmVerbs.prolog(member, user);
+            case "slurm-start" -> SlurmVerbs.start(member, caller);
+            case "slurm-waits" -> SlurmVerbs.waits(member, access.viewOf(user));
+            case "reboot" -> NodeVerbs.reboot(member, fields, user);
             case "site" -> NodeVerbs.site(operator, fields);
             case "policy" -> NodeVerbs.policy(operator, fields);
             case "reload" -> reload.answer(user);
@@ -92,15 +95,17 @@ public final class LocalVerbs implements VerbHandler {
             case "events" -> securityVerbs.events(user, fields);
             case "console" -> ConsoleCalls.answer(operator, fields, member.self());
             case "move", "join", "invite", "where" -> selfService.answer(verb, fields, caller, operator, progress);
-            default -> jobVerbs(operator, fields, progress).answer(verb);
+            default -> jobVerbs(operator, fields, caller, progress).answer(verb);
         };
     }
 
-    private JobVerbs jobVerbs(ClusterOperator operator, RequestFields fields, Progress progress) {
+    private JobVerbs jobVerbs(
+            ClusterOperator operator, RequestFields fields, PeerCredentials caller, Progress progress) {
         return new JobVerbs(
                 member,
                 access.viewOf(operator.caller()),
                 fields,
+                caller.pid(),
                 this::launchedProcess,
                 new MoveReply(operator, fields, progress));
     }

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.requests;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import java.util.Locale;
 import java.util.Map;
@@ -9,13 +10,13 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.SiteOrder;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
-import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 
 /**
  * Handles the requests about nodes at the local socket: {@code node-names}, {@code standing}, {@code drain-plan},
- * {@code policy}, {@code site}, {@code best-nodes} and {@code slurm-prolog}.
+ * {@code policy}, {@code site}, {@code best-nodes} and {@code reboot}.
  */
 final class NodeVerbs {
     private NodeVerbs() {}
@@ -86,13 +87,26 @@ final class NodeVerbs {
                                 .collect(Collectors.joining(" "))));
     }
 
-    /** Answers Slurm's Prolog when the guests have made room for a job. */
-    static JsonObject slurmProlog(ClusterOperator.MemberParts member, Caller caller) throws OperatorException {
-        caller.require(Action.NODE_REQUEST);
+    /** Passes a request about a rolling reboot to the runtime of this node, which checks and audits it. */
+    static JsonObject reboot(ClusterOperator.MemberParts member, RequestFields fields, Caller caller)
+            throws OperatorException {
+        JobRequest.Reboot.Step step = switch (fields.text("step")) {
+            case "order" -> JobRequest.Reboot.Step.ORDER;
+            case "preview" -> JobRequest.Reboot.Step.PREVIEW;
+            case "status" -> JobRequest.Reboot.Step.STATUS;
+            case "cancel" -> JobRequest.Reboot.Step.CANCEL;
+            default -> throw new OperatorException("bad-request", "\"step\" must be order, preview, status or cancel");
+        };
+        if (member.nodeParts().isEmpty()) {
+            throw new OperatorException("no-node", "this member is an observer; ask a node that runs processes");
+        }
+        JobRequest request =
+                new JobRequest.Reboot(step, fields.optionalText("order").orElse(""));
         return LocalReplies.ok(
-                "hasRoom",
-                new JsonPrimitive(
-                        member.nodeParts().map(node -> node.slurm().makeRoom()).orElse(true)));
+                "reboot",
+                JsonParser.parseString(LocalReplies.awaitAtMost(
+                                member.requests().askAboutJobs(member.self(), request, caller), Long.MAX_VALUE)
+                        .orElseThrow()));
     }
 
     static SiteOrder siteOrder(String word) throws OperatorException {

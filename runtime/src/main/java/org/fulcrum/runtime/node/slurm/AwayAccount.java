@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.slurm;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmController;
-import org.fulcrum.runtime.slurm.SlurmJob;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,11 +88,7 @@ final class AwayAccount {
 
     private void store() {
         try {
-            Optional<SlurmJob> job = SlurmController.job(slurmId);
-            if (job.isPresent()) {
-                SlurmController.update(
-                        job.get(), "AdminComment=" + comment(job.get().adminComment()));
-            }
+            SlurmController.change(slurmId, job -> List.of("AdminComment=" + comment(job.adminComment())));
         } catch (IOException e) {
             LOG.debug("the usage of Slurm job {} is not stored: {}", slurmId, e.getMessage());
         } finally {

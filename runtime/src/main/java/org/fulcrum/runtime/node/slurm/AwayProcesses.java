@@ -70,7 +70,7 @@ public final class AwayProcesses implements Peers {
     }
 
     /** Returns a map that forgets the jobs that were not used for the longest time. */
-    static <T> Map<String, T> latestJobs() {
+    public static <T> Map<String, T> latestJobs() {
         return Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
             private static final long serialVersionUID = 1;
 

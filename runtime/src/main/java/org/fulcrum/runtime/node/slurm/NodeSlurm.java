@@ -8,10 +8,9 @@ import java.util.function.Predicate;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.rules.Reservation;
-import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.HomeReturns;
 import org.fulcrum.runtime.scheduling.NodeDrain;
@@ -21,7 +20,6 @@ public final class NodeSlurm implements SlurmAdmission, AutoCloseable {
     private static final long PROLOG_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long PROLOG_POLL_NANOS = 50_000_000;
 
-    private final NodeConfig config;
     private final Engine engine;
     private final AwayProcesses away;
     private final SlurmWatch watch;
@@ -29,27 +27,41 @@ public final class NodeSlurm implements SlurmAdmission, AutoCloseable {
 
     /** Creates the parts, and keeps the balance from moving processes out of their allocation. */
     public NodeSlurm(
-            NodeConfig config,
+            LiveConfig config,
             Engine engine,
             AwayProcesses away,
             BalanceInputs inputs,
             HomeReturns returns,
             NodeDrain drain) {
-        this.config = config;
+        String self = config.current().name();
         this.engine = engine;
         this.away = away;
         watch = new SlurmWatch(
-                config.name(),
+                self,
                 () -> inputs.rows().get().size(),
-                () -> drain.jobOrder().isPresent());
-        guests = new SlurmGuests(config.name(), watch, engine, returns);
+                drain,
+                () -> config.current().slurm());
+        guests = new SlurmGuests(self, watch, engine, returns);
         inputs.estimates().setTies(away::tie);
         watch.start();
     }
 
-    /** Creates the handovers of this node. */
-    public Requeues requeues(JobMoves moves, LocalJobs jobs) {
-        return new Requeues(config.name(), moves, jobs, watch, config.stateDirectory(), config.runDirectory());
+    /** Returns what follows the state of this node in Slurm. */
+    public SlurmWatch watch() {
+        return watch;
+    }
+
+    /** Empties this node whenever its state in Slurm demands that, as far as {@code slurm.follow} allows it. */
+    public void follow(SlurmWatch.JobDrains drains) {
+        watch.follow(drains);
+    }
+
+    @Override
+    public NodeAvailability afterOrder(NodeAvailability own) {
+        if (own.isOpen()) {
+            watch.awaitRefresh();
+        }
+        return availability(own);
     }
 
     /** Applies the rules after each report of this node. Does not block. */
@@ -62,11 +74,11 @@ public final class NodeSlurm implements SlurmAdmission, AutoCloseable {
     /** Returns the availability that other nodes must see: a node that Slurm has closed is cordoned. */
     public NodeAvailability availability(NodeAvailability own) {
         return watch.node()
-                .filter(node -> own.isOpen() && node.isClosed() && !SlurmWatch.isOwnDrain(node))
+                .filter(node -> own.isOpen() && node.isClosed() && !node.isDrainedByFulcrum())
                 .map(node -> new NodeAvailability(
                         NodeAvailability.State.CORDONED,
                         PlainText.shortened(node.reason(), NodeAvailability.MAX_REASON_CHARS),
-                        "Slurm",
+                        SlurmWatch.SLURM,
                         watch.closedSince(),
                         0,
                         List.of()))

@@ -5,23 +5,35 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmNode;
+import org.fulcrum.runtime.slurm.SlurmRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows the state of this node in Slurm, and drains the node there while Fulcrum drains its jobs. Thread-safe. */
-final class SlurmWatch implements AutoCloseable {
+/**
+ * Follows the state of this node in Slurm. Passes drains of the jobs on to Slurm, and takes those of Slurm if the site
+ * wants that. Thread-safe.
+ */
+public final class SlurmWatch implements AutoCloseable {
+    /** The author of the orders that follow the node's state in Slurm. No person has a name without a node. */
+    public static final String SLURM = "Slurm";
+
     private static final Logger LOG = LoggerFactory.getLogger(SlurmWatch.class);
-    private static final String DRAIN_REASON = "fulcrum drain --jobs";
+
     private static final long MIN_INTERVAL_MILLIS = 5_000;
     private static final long ABSENT_INTERVAL_MILLIS = 60_000;
 
@@ -30,7 +42,8 @@ final class SlurmWatch implements AutoCloseable {
 
     private final String self;
     private final IntSupplier nodeCount;
-    private final BooleanSupplier wantsDrain;
+    private final NodeDrain drain;
+    private final Supplier<SlurmRules> rules;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = Thread.ofPlatform().daemon().name("slurm").unstarted(this::run);
     private final Set<String> undrainingJobs = ConcurrentHashMap.newKeySet();
@@ -39,12 +52,26 @@ final class SlurmWatch implements AutoCloseable {
     private volatile boolean wantedDrain;
     private volatile List<String> jobIds = List.of();
     private volatile Instant closedSince = Instant.EPOCH;
+    private volatile Optional<JobDrains> jobDrains = Optional.empty();
+    private volatile CompletableFuture<Void> nextRefresh = new CompletableFuture<>();
     private String failure = "";
 
-    SlurmWatch(String self, IntSupplier nodeCount, BooleanSupplier wantsDrain) {
+    /** Orders the drain of this node's jobs. */
+    public interface JobDrains {
+        /** Gives the order in the name of {@link #SLURM}. */
+        NodeAvailability order(String reason) throws OperatorException;
+    }
+
+    SlurmWatch(String self, IntSupplier nodeCount, NodeDrain drain, Supplier<SlurmRules> rules) {
         this.self = self;
         this.nodeCount = nodeCount;
-        this.wantsDrain = wantsDrain;
+        this.drain = drain;
+        this.rules = rules;
+    }
+
+    void follow(JobDrains drains) {
+        jobDrains = Optional.of(drains);
+        wakeUps.release();
     }
 
     void start() {
@@ -55,12 +82,12 @@ final class SlurmWatch implements AutoCloseable {
     }
 
     /** Returns whether this machine is a node of Slurm. */
-    boolean isPresent() {
+    public boolean isPresent() {
         return isPresent;
     }
 
     /** Returns the last state; empty until the controller has answered. */
-    Optional<SlurmNode> node() {
+    public Optional<SlurmNode> node() {
         return node;
     }
 
@@ -70,7 +97,7 @@ final class SlurmWatch implements AutoCloseable {
     }
 
     /** Returns the jobs on this node. If they have changed, asks the controller again soon. */
-    List<JobGroups> jobs() {
+    public List<JobGroups> jobs() {
         List<JobGroups> jobs = isPresent ? JobGroups.onNode(self) : List.of();
         List<String> ids = jobs.stream().map(JobGroups::id).toList();
         if (!ids.equals(jobIds)) {
@@ -82,20 +109,37 @@ final class SlurmWatch implements AutoCloseable {
 
     /** Passes a new or ended drain on to Slurm soon. */
     void checkDrain() {
-        if (isPresent && wantsDrain.getAsBoolean() != wantedDrain) {
+        if (isPresent && drain.jobOrder().isPresent() != wantedDrain) {
             wakeUps.release();
         }
     }
 
+    /** Asks the controller without the usual pause. Does not wait. */
+    public void refreshSoon() {
+        wakeUps.release();
+    }
+
+    /** Passes a new or ended drain on to Slurm, and waits up to 2 s for that. */
+    void awaitRefresh() {
+        if (isPresent) {
+            CompletableFuture<Void> next = nextRefresh;
+            wakeUps.release();
+            next.copy().completeOnTimeout(null, 2, TimeUnit.SECONDS).join();
+        }
+    }
+
     /** Returns the jobs for which this node must stay open in Slurm, because they need an allocation here again. */
-    Set<String> undrainingJobs() {
+    public Set<String> undrainingJobs() {
         return undrainingJobs;
     }
 
     private void run() {
         try {
             while (true) {
+                CompletableFuture<Void> due = nextRefresh;
+                nextRefresh = new CompletableFuture<>();
                 refresh();
+                due.complete(null);
                 long millis = isPresent
                         ? Math.max(MIN_INTERVAL_MILLIS, INTERVAL_MILLIS_PER_NODE * nodeCount.getAsInt())
                         : ABSENT_INTERVAL_MILLIS;
@@ -110,14 +154,17 @@ final class SlurmWatch implements AutoCloseable {
 
     /** Asks the controller now. After a failure, the last state stays. */
     synchronized void refresh() {
-        wantedDrain = wantsDrain.getAsBoolean();
+        wantedDrain = drain.jobOrder().isPresent();
         try {
             store(SlurmController.node(self));
+            if (node.isPresent() && undrainingJobs.isEmpty()) {
+                follow(rules.get().causeToEmpty(node.get()));
+            }
             if (node.isPresent() && undrainingJobs.isEmpty() && changeDrain(node.get())) {
                 store(SlurmController.node(self));
             }
             failure = "";
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | OperatorException | RuntimeException e) {
             isPresent = node.isPresent() || SlurmController.hasLocalDaemon();
             if (isPresent && !failure.equals(Failures.describe(e))) {
                 failure = Failures.describe(e);
@@ -141,22 +188,32 @@ final class SlurmWatch implements AutoCloseable {
         isPresent = latest.isPresent();
     }
 
+    /** Leaves the orders of people as they are. */
+    private void follow(Optional<String> cause) throws OperatorException {
+        NodeAvailability own = drain.availability();
+        if (cause.isPresent() && own.isOpen() && jobDrains.isPresent()) {
+            NodeAvailability unusedDrain =
+                    jobDrains.get().order(PlainText.shortened(cause.get(), NodeAvailability.MAX_REASON_CHARS));
+        } else if (cause.isEmpty() && own.orderedBy().equals(SLURM)) {
+            NodeAvailability unusedOpen = drain.changeAvailability(NodeAvailability.Order.OPEN, "", SLURM);
+        }
+        wantedDrain = drain.jobOrder().isPresent();
+    }
+
     /** Returns whether Slurm got an order. A drain of an administrator stays as it is. */
     private boolean changeDrain(SlurmNode state) throws IOException {
         if (wantedDrain && !state.isDrained()) {
-            SlurmController.drain(self, DRAIN_REASON);
+            String reason = drain.availability().reason();
+            SlurmController.drain(
+                    self, // sinfo -R shows only 20 characters.
+                    reason.isEmpty() ? SlurmNode.OWN_REASON : PlainText.of(reason) + " (" + SlurmNode.OWN_REASON + ")");
             return true;
         }
-        if (!wantedDrain && isOwnDrain(state)) {
+        if (!wantedDrain && state.isDrainedByFulcrum()) {
             SlurmController.resume(self);
             return true;
         }
         return false;
-    }
-
-    /** Returns whether Fulcrum itself has drained a node in Slurm. */
-    static boolean isOwnDrain(SlurmNode state) {
-        return state.isDrained() && state.reason().startsWith(DRAIN_REASON);
     }
 
     @Override

@@ -30,6 +30,7 @@ import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
+import org.fulcrum.runtime.slurm.SlurmRules;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,6 +80,11 @@ class ConfigFileTest {
                 "record.directory=/var/x",
                 "checkpoint.directory=/shared/c",
                 "checkpoint.key=/etc/c",
+                "slurm.follow=reboot,drain",
+                "slurm.total.time=7-00:00",
+                "reboot.command=systemctl reboot",
+                "reboot.check=nhc -t 9",
+                "reboot.timeout=5m",
                 "timeout.peer=30",
                 "timeout.reconnect=900"));
         List<Seed> seeds = List.of(new Seed("10.0.0.1", 7800), new Seed("host-2", 99));
@@ -121,7 +127,9 @@ class ConfigFileTest {
                         new OutageTimeouts(Duration.ofSeconds(30), Duration.ofSeconds(900)),
                         false,
                         Optional.of(Path.of("/shared/c")),
-                        Optional.of(Path.of("/etc/c"))),
+                        Optional.of(Path.of("/etc/c")),
+                        new SlurmRules(true, true, Duration.ofDays(7)),
+                        new NodeConfig.RebootRules("systemctl reboot", "nhc -t 9", Duration.ofMinutes(5))),
                 config);
     }
 
@@ -154,7 +162,9 @@ class ConfigFileTest {
                 OutageTimeouts.DEFAULT,
                 false,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                SlurmRules.DEFAULT,
+                NodeConfig.RebootRules.DEFAULT);
         assertEquals(expected, config);
     }
 

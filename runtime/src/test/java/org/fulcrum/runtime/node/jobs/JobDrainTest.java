@@ -77,9 +77,18 @@ class JobDrainTest {
         newJob();
         moves.refusalByNode.put("n2", Reason.blocker("no-memory", "full"));
 
-        assertEquals("n3", drain.plan(PLAIN).getFirst().to());
         step();
         assertEquals(List.of("n2", "n3"), moves.targets);
+    }
+
+    @Test
+    void drainTakesTheTargetOfItsPlan() throws Exception {
+        newJob();
+        moves.refusalByNode.put("n2", Reason.blocker("no-memory", "full"));
+        assertEquals("n3", drain.plan(PLAIN).getFirst().to());
+        moves.refusalByNode.clear();
+        step();
+        assertEquals(List.of("n3"), moves.targets);
     }
 
     @Test

@@ -56,7 +56,7 @@ class JobRegistryTest {
     }
 
     private List<JobRow> rows(Job job, Caller reader, boolean isViewer) {
-        return new JobListing("n1", registry, moves, List::of, _ -> AwayUsage.NONE)
+        return new JobListing("n1", registry, moves, List::of, _ -> AwayUsage.NONE, _ -> Optional.empty())
                 .rows(job.id(), new Visibility(reader, isViewer));
     }
 

@@ -84,9 +84,12 @@ public final class ScriptedJobMoves implements JobMoves {
     }
 
     @Override
-    public List<String> scratchDirectories(Job job) {
-        return List.of();
+    public Map<String, String> scratchDirectories(Job job) {
+        return Map.of();
     }
+
+    @Override
+    public void removeTree(Job job, String path) {}
 
     @Override
     public boolean owns(int pid) {

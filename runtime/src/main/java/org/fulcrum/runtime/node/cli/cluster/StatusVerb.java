@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.cli.cluster;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -58,6 +59,9 @@ public final class StatusVerb extends Verb {
         JsonObject policy = snapshot.getAsJsonObject("policy");
         PolicyVerb.describeDamage(policy).ifPresent(line -> attention.add("automation is " + line));
         attention.addAll(NodeTable.notes(nodes));
+        if (node.ask(request("slurm-waits"), Verb::ignoreProgress).get("waits") instanceof JsonArray waits) {
+            waits.forEach(line -> attention.add(PlainText.of(line.getAsString())));
+        }
         if (json()) {
             JsonObject status = new JsonObject();
             status.add("cluster", cluster);

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.cli.job;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.cli.table.Column;
 import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.Table;
@@ -128,7 +130,10 @@ final class JobTables {
                     Tables.text(job, "id"),
                     job.get("to").isJsonNull() ? "(stays)" : Tables.text(job, "to"),
                     Amount.bytes(Tables.longValue(job, "bytes")),
-                    Tables.text(job, "command"));
+                    job.get("name") instanceof JsonPrimitive name
+                                    && name.getAsString().startsWith(Job.SLURM_PREFIX)
+                            ? Tables.text(job, "name") + " of " + Tables.text(job, "user")
+                            : Tables.text(job, "command"));
             Tables.objects(job, "reasons")
                     .forEach(reason -> notes.add("job " + Tables.text(job, "id") + ": "
                             + Tables.text(reason, "severity").toLowerCase(Locale.ROOT) + ": "

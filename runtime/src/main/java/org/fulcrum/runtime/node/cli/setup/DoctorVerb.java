@@ -58,6 +58,11 @@ public final class DoctorVerb implements Callable<Integer> {
             description = "The configuration (for root /etc/fulcrum/node.properties).")
     private @Nullable Path config;
 
+    @Option(
+            names = "--try-move",
+            description = "Submit a small job to Slurm, and move it from this node to another one.")
+    private boolean triesMove;
+
     @Option(names = "--json", description = "Print JSON for scripts instead of text for people.")
     private boolean json;
 
@@ -66,15 +71,18 @@ public final class DoctorVerb implements Callable<Integer> {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         List<Level> levels = new ArrayList<>();
         JsonArray results = new JsonArray();
-        new Doctor(Objects.requireNonNullElseGet(config, DefaultPaths::config), result -> {
-                    levels.add(result.level());
-                    if (json) {
-                        results.add(toJson(result));
-                    } else {
-                        print(out, result);
-                    }
-                })
-                .run(Optional.ofNullable(first));
+        Doctor doctor = new Doctor(Objects.requireNonNullElseGet(config, DefaultPaths::config), result -> {
+            levels.add(result.level());
+            if (json) {
+                results.add(toJson(result));
+            } else {
+                print(out, result);
+            }
+        });
+        doctor.run(Optional.ofNullable(first));
+        if (triesMove) {
+            doctor.tryMove();
+        }
         if (json) {
             Verb.print(out, results);
         } else {

@@ -1,7 +1,8 @@
-package org.fulcrum.runtime.node.slurm;
+package org.fulcrum.runtime.node.requeue;
 
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.node.slurm.AwayProcesses;
 
 /**
  * Counts the handovers that have failed after their requeue, so that a drain does not repeat them without end.

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.slurm;
+package org.fulcrum.runtime.node.requeue;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,11 +20,17 @@ final class HandoverWarnings {
         return Pattern.compile("(?m)^[^#\\n]*\\b(" + words + ")\\b");
     }
 
-    /** Returns the warnings about the text of a batch script. */
-    static List<String> ofScript(String script) {
+    /**
+     * Returns the warnings about the text of a batch script. With {@code enable_stepmgr}, a job has a step manager on
+     * its node.
+     */
+    static List<String> ofScript(String script, boolean hasStepManager) {
         List<String> warnings = new ArrayList<>();
         if (SRUN.matcher(script).find()) {
-            warnings.add("the script contains srun, which fails if it starts during the handover");
+            warnings.add(
+                    hasStepManager
+                            ? "the script contains srun, which would ask the old node after the move; let the script unset SLURM_STEPMGR"
+                            : "the script contains srun, which fails if it starts during the handover");
         }
         NODE_NAMES
                 .matcher(script)

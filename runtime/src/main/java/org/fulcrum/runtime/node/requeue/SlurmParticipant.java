@@ -1,14 +1,22 @@
-package org.fulcrum.runtime.node.slurm;
+package org.fulcrum.runtime.node.requeue;
+
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
+import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.JobGroups;
@@ -17,6 +25,9 @@ import org.fulcrum.runtime.slurm.JobGroups;
 final class SlurmParticipant implements JobParticipant {
     private static final long PROXY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long PROXY_POLL_NANOS = 100_000_000;
+
+    /** See ioctl_ns(2). */
+    private static final int NS_GET_USERNS = 0xb701;
 
     private final String self;
     private final Job job;
@@ -43,13 +54,52 @@ final class SlurmParticipant implements JobParticipant {
         return JobGroups.of(job.firstPid()).map(JobGroups::limitBytes).orElse(0L);
     }
 
-    /** The kernel charges memory to the group that a process has when it gets the memory. So this must come first. */
     @Override
-    public void beforeBuild(int ancestorPid) throws IOException {
+    public OptionalInt mountModel() {
+        return BatchProxy.find(self, job.slurmId(), job.uid())
+                .filter(proxy -> proxy.hasOwnMounts(JobUnits.parent()))
+                .stream()
+                .mapToInt(BatchProxy::pid)
+                .findFirst();
+    }
+
+    /** Slurm puts the batch script at the same path on each node. */
+    @Override
+    public boolean provides(String path) {
+        return path.matches(".*/job0*" + job.slurmId() + "/slurm_script");
+    }
+
+    /**
+     * The kernel charges memory to the group that a process has when it gets the memory. So this must come first. With
+     * the proxy's mounts, the job's files lie in the private directories that Slurm removes at the job's end.
+     */
+    @Override
+    public void beforeBuild(Agent ancestor) throws IOException {
         BatchProxy proxy = awaitProxy();
-        keeperGroups = JobGroups.groupsOf(ancestorPid);
-        proxy.admit(ancestorPid);
-        proxy.shareProcessors(ancestorPid);
+        keeperGroups = JobGroups.groupsOf(ancestor.localPid());
+        proxy.admit(ancestor.localPid());
+        proxy.shareProcessors(ancestor.localPid());
+
+        int mounts = ancestor.require("finding the proxy", Nr.OPEN, "/proc/" + proxy.pid() + "/ns/mnt", O_RDONLY);
+        if (proxy.hasOwnMounts(JobUnits.parent()) && isOfNode(ancestor, mounts)) {
+            ancestor.require("entering the mounts of the allocation", Nr.SETNS, mounts, CLONE_NEWNS);
+        }
+        ancestor.call(Nr.CLOSE, mounts);
+    }
+
+    /**
+     * Root must not build in mounts that a user has made. The proxy belongs to the user, so its pid alone proves
+     * nothing.
+     */
+    private static boolean isOfNode(Agent ancestor, int mounts) throws IOException {
+        int owner = ancestor.require("finding the owner of the proxy's mounts", Nr.IOCTL, mounts, NS_GET_USERNS);
+        try {
+            return Files.isSameFile(
+                    Path.of("/proc/" + ancestor.localPid() + "/fd/" + owner),
+                    Path.of("/proc/" + JobUnits.parent() + "/ns/user"));
+        } finally {
+            ancestor.call(Nr.CLOSE, owner);
+        }
     }
 
     /** Returns the proxy that waits for a job on this node. Waits up to 20 s for its start. */

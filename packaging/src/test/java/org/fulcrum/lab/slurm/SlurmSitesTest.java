@@ -1,0 +1,158 @@
+package org.fulcrum.lab.slurm;
+
+import static org.fulcrum.lab.slurm.BatchJob.PAUSE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Moves and stores jobs under the settings of real sites. */
+class SlurmSitesTest extends SlurmSite {
+    /** Gives each task a private /tmp, as the plugins of several sites do. */
+    private static final String PRIVATE_TMP = """
+            #define _GNU_SOURCE
+            #include <sched.h>
+            #include <stdlib.h>
+            #include <sys/mount.h>
+            #include <sys/stat.h>
+            const char plugin_name[] = "private_tmp", plugin_type[] = "spank";
+            const unsigned plugin_version = VERSION, spank_plugin_version = 1;
+            int slurm_spank_task_init_privileged(void *spank, int count, char **words) {
+                char place[] = "/tmp/private.XXXXXX";
+                if (mkdtemp(place) == NULL || chmod(place, 01777) != 0 || unshare(CLONE_NEWNS) != 0)
+                    return -1;
+                return mount("", "/", "", MS_REC | MS_SLAVE, NULL) | mount(place, "/tmp", "", MS_BIND, NULL);
+            }
+            """;
+
+    SlurmSitesTest() {
+        super("t-slurm-sites");
+    }
+
+    private Path script(String name, String text) throws IOException {
+        Path file = Files.writeString(
+                lab.stateDirectory().resolve("slurm").resolve(name), "#!/bin/sh\nPATH=/usr/bin\n" + text + "\n");
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    @Test
+    void epilogRemovesTheTemporaryDirectoryOnBothNodes() throws IOException {
+        String temporary = "/tmp/job.$SLURM_JOB_ID";
+        try (Closeable _ = configure(
+                        "Prolog=" + script("prolog", "install -d -o $SLURM_JOB_UID -m 700 " + temporary),
+                        "TaskProlog=" + script("task", "echo export TMPDIR=" + temporary),
+                        "Epilog="
+                                + script(
+                                        "epilog",
+                                        lab.stateDirectory() + "/bin/fulcrum-slurm leaving && exit 0\nrm -rf "
+                                                + temporary));
+                BatchJob job = new BatchJob(
+                        lab, "", "echo kept >$TMPDIR/data; " + PAUSE + "cat $TMPDIR/data; srun hostname")) {
+            job.migrate("n2").requireSuccess();
+            job.resume();
+            job.awaitFields("COMPLETED", "State");
+            assertEquals("kept\nn2", job.text("out"));
+            assertContains("the job has continued on n2", job.text("err"));
+            for (String node : List.of("n1", "n2")) {
+                awaitOutput("", node, "find /tmp -name job." + job.id());
+            }
+        }
+    }
+
+    @Test
+    void jobWithAPrivateTmpMovesIntoThatOfItsNewAllocation() throws IOException {
+        Path slurm = lab.stateDirectory().resolve("slurm");
+        Files.writeString(slurm.resolve("private.c"), PRIVATE_TMP);
+        run("cd " + slurm
+                + "; set -- $(scontrol --version | tr -c '0-9\\n' ' '); gcc -shared -fPIC -o private.so -DVERSION=$(($1 << 16 | ${2#0} << 8 | $3)) private.c;"
+                + " echo required $PWD/private.so >plugstack.conf; scontrol reconfigure");
+        try (BatchJob job = new BatchJob(lab, "", "touch -d 2001-01-01 /tmp/old; " + SCRIPT)) {
+            assertContains("moved from n1 to n2", job.migrate("n2").requireSuccess());
+            assertEquals("1", BatchJob.shell(lab, "n2", "find /tmp/private.* -name old | wc -l"));
+            job.migrate("n3").requireSuccess();
+            assertEndsOn("n3", job);
+        } finally {
+            run("rm " + slurm + "/plugstack.conf; scontrol reconfigure");
+        }
+    }
+
+    @Test
+    void jobOutlastsItsTimeLimitIfTheSiteAllowsIt() throws IOException {
+        String options = "-t 1 --export ALL,FULCRUM_TOTAL_TIME=2";
+        try (BatchJob job = new BatchJob(lab, options, SCRIPT)) {
+            assertContains("the job ends at its time limit", job.text("err"));
+        }
+        try (Closeable _ = configureNode("n1", "slurm.total.time=1-00:00");
+                BatchJob job = new BatchJob(lab, options + " -x n2,n3", SCRIPT)) {
+            job.awaitFields("RUNNING 1", "State", "RestartCnt");
+            job.awaitSettled();
+            assertTrue(job.field("admin_comment").matches(".*granted=[34]\\d.*"), job.field("admin_comment"));
+            job.awaitFields("RUNNING 2", "State", "RestartCnt");
+            job.awaitSettled();
+            assertContains("granted=60", job.field("admin_comment"));
+            assertEndsOn("n1", job);
+        }
+    }
+
+    @Test
+    void preemptedJobContinuesLater() throws IOException {
+        try (Closeable _ = configure(
+                        "PreemptType=preempt/partition_prio",
+                        "PreemptMode=REQUEUE",
+                        "PartitionName=low Nodes=n1 PriorityTier=0 GraceTime=60",
+                        "PartitionName=high Nodes=n1 PriorityTier=9");
+                BatchJob job = new BatchJob(lab, "-p low -c 2 -t 20", SCRIPT)) {
+            String urgent = job.submit("-p high -J filler -o /dev/null --wrap 'touch urgent; exec sleep 600'");
+            job.await("urgent");
+            awaitText("it waits in Slurm's queue", "fulcrum jobs");
+            run("scancel " + urgent);
+            job.awaitSettled();
+            assertTrue(job.field("TimeLimit").matches("(19|20):00"), job.field("TimeLimit"));
+            assertEndsOn("n1", job);
+        }
+    }
+
+    @Test
+    void nodeFollowsADrainInSlurm() throws IOException {
+        try (Closeable _ = configureNode("n1", "slurm.follow=drain");
+                BatchJob job = new BatchJob(lab, "", SCRIPT)) {
+            run("scontrol update NodeName=n1 State=DRAIN Reason=fan");
+            job.awaitFields("RUNNING 1", "State", "RestartCnt");
+            assertEndsOn(job.field("NodeList"), job);
+            assertEquals("drain fan", run("sinfo -h -n n1 -o '%t %E'"));
+            run("scontrol update NodeName=n1 State=RESUME");
+            awaitOutput("", "n3", "fulcrum nodes | grep Slurm");
+        }
+    }
+
+    @Test
+    void rebootWaitsForAJobThatCannotLeaveAndTakesTheNextNodeMeanwhile() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "-t 20", "#FULCRUM off\n" + SCRIPT)) {
+            run("fulcrum reboot n1,n2");
+            awaitText("1 of 2 nodes done", "fulcrum reboot --status");
+            assertTrue(Pattern.compile("n1 +blocked +waits until 2.* at the latest; job " + job.name())
+                    .matcher(run("fulcrum reboot --status"))
+                    .find());
+            assertEndsOn("n1", job);
+            assertContains("2 of 2 nodes done", run("fulcrum reboot --status --wait"));
+        }
+    }
+
+    @Test
+    void doctorTriesAMove() {
+        assertContains(
+                "moved from n1 to",
+                BatchJob.shell(
+                        lab,
+                        "n1",
+                        "fulcrum doctor --try-move --config " + lab.stateDirectory()
+                                + "/n1/node.properties | grep trial"));
+    }
+}

@@ -1,0 +1,108 @@
+package org.fulcrum.runtime.node.jobs;
+
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.node.requeue.LocalJobs;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.slurm.SlurmController;
+
+/**
+ * The jobs of this node, as the handover of Slurm jobs sees them. Thread-safe.
+ *
+ * @param mover the mover needs the handover, so it exists only later
+ * @param stored exists only later, too
+ */
+record JobsForSlurm(
+        String self,
+        NodeJobs.Parts parts,
+        JobRegistry registry,
+        SiteJobs site,
+        Supplier<JobMover> mover,
+        Supplier<StoredJobs> stored)
+        implements LocalJobs {
+    @Override
+    public Fate fateOf(Job job) {
+        return registry.fateOf(job);
+    }
+
+    @Override
+    public Set<Integer> members(Job job) {
+        return registry.members(job);
+    }
+
+    @Override
+    public List<Job> runningJobs() {
+        return registry.running();
+    }
+
+    @Override
+    public boolean areLeaving() {
+        return parts.nodeDrain().jobOrder().isPresent();
+    }
+
+    @Override
+    public boolean canStore() {
+        return parts.store().isPresent();
+    }
+
+    @Override
+    public List<Job> storedJobs() throws OperatorException {
+        return StoredJobs.slurmJobs(stored.get().entries(""));
+    }
+
+    @Override
+    public MoveResult hibernate(Job job, MoveCause cause, String reason) throws OperatorException {
+        return mover.get()
+                .move(new JobMover.Order(
+                        job,
+                        Job.STORAGE,
+                        new JobMoves.Options(false, false, MoveTiming.DEFAULT, cause),
+                        self,
+                        JobMover.Origin.BALANCE,
+                        reason));
+    }
+
+    @Override
+    public MoveResult resumeHere(String jobId, boolean acceptsChangedFiles) throws OperatorException {
+        return stored.get().resumeInAllocation(jobId, acceptsChangedFiles);
+    }
+
+    @Override
+    public void endStored(String jobId) throws OperatorException {
+        int unusedCount = stored.get().kill(new JobRequest.KillStored(jobId, SIGTERM), Caller.runtimeOf(self));
+    }
+
+    @Override
+    public Map<String, String> privateDirectories(Job job) {
+        return job.keeperPid() == 0 ? Map.of() : parts.moves().scratchDirectories(job);
+    }
+
+    @Override
+    public void removeTree(Job job, String path) {
+        parts.moves().removeTree(job, path);
+    }
+
+    @Override
+    public void reportPreemption(String node, String slurmId) {
+        site.storingNodes().stream()
+                .filter(name -> SlurmController.slurmName(name).equals(node))
+                .forEach(name -> {
+                    CompletableFuture<String> unusedAnswer = site.membership()
+                            .controlPlane()
+                            .requests()
+                            .askAboutJobs(name, new JobRequest.Preempt(slurmId), Caller.runtimeOf(self));
+                });
+    }
+}

@@ -1,0 +1,193 @@
+package org.fulcrum.runtime.node.reboot;
+
+import java.io.File;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.linux.sys.ChildProcesses;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.node.membership.Membership;
+import org.fulcrum.runtime.node.slurm.SlurmWatch;
+import org.fulcrum.runtime.scheduling.NodeDrain;
+import org.fulcrum.runtime.slurm.Recent;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmNode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the two programs of this node's configuration for a rolling reboot. Thread-safe. */
+final class RebootHost {
+    private static final Logger LOG = LoggerFactory.getLogger(RebootHost.class);
+    private static final int MAX_OUTPUT_CHARS = 300;
+    private static final int MAX_REPORTED = 100;
+
+    /** The answer to the order and the farewell get this time to leave the machine. */
+    private static final long FAREWELL_NANOS = 500_000_000;
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
+
+    private final Membership membership;
+    private final Supplier<NodeConfig> config;
+    private final NodeDrain drain;
+    private final SlurmWatch slurm;
+    private final String boot = KernelFiles.currentBoot();
+    private final Recent<List<SlurmJob>> slurmJobs;
+    private volatile boolean isRestarting;
+    private volatile String failure = "";
+    private volatile Probe.Check check = Probe.Check.NOT_RUN;
+    private volatile String checkOutput = "";
+
+    RebootHost(Membership membership, Supplier<NodeConfig> config, NodeDrain drain, SlurmWatch slurm) {
+        this.membership = membership;
+        this.config = config;
+        this.drain = drain;
+        this.slurm = slurm;
+        slurmJobs =
+                new Recent<>(() -> SlurmController.jobs("--nodelist=" + SlurmController.slurmName(membership.name())));
+    }
+
+    /** Forgets the results for an earlier plan. */
+    void reset() {
+        failure = "";
+        check = Probe.Check.NOT_RUN;
+    }
+
+    Probe probe(Emptying emptying) {
+        NodeAvailability own = drain.availability();
+        boolean isStuck = emptying.isOrdered()
+                && emptying.needs().stream()
+                        .anyMatch(need -> !need.underWay() && !need.subject().isEmpty());
+        Emptying shortened = new Emptying(
+                emptying.isOrdered(),
+                emptying.needs().stream()
+                        .sorted(Comparator.comparing(need -> !need.underWay()))
+                        .toList(),
+                emptying.warnings().stream().limit(MAX_REPORTED).toList());
+        return new Probe(
+                boot,
+                !config.get().reboot().command().isEmpty(),
+                config.get().checkpointDirectory().isPresent(),
+                own.orderedBy().equals(SlurmWatch.SLURM) ? NodeAvailability.State.OPEN : own.state(),
+                own.reason(),
+                shortened,
+                isStuck ? lastEnd() : "",
+                isRestarting,
+                failure,
+                notReady(),
+                check,
+                checkOutput);
+    }
+
+    private String lastEnd() {
+        try {
+            List<Long> ends = slurm.isPresent()
+                    ? slurmJobs.get(Duration.ofSeconds(30)).stream()
+                            .map(job -> job.times().endSeconds())
+                            .sorted()
+                            .toList()
+                    : List.of();
+            return ends.isEmpty() || ends.getFirst() == 0
+                    ? ""
+                    : TIME.format(Instant.ofEpochSecond(ends.getLast()).atZone(ZoneId.systemDefault()));
+        } catch (IOException silent) {
+            return "";
+        }
+    }
+
+    private String notReady() {
+        if (!slurm.isPresent()
+                || slurm.node().filter(SlurmNode::responds).isPresent() && SlurmController.hasLocalDaemon()) {
+            return "";
+        }
+        slurm.refreshSoon();
+        return slurm.node().isEmpty()
+                ? "Slurm's controller does not answer"
+                : "its slurmd is not in contact with the controller";
+    }
+
+    /**
+     * Reboots the machine on another thread, unless that has happened since {@code expectedBoot}. Checks again that no
+     * job needs the node.
+     */
+    synchronized void restart(String expectedBoot, Emptying emptying) throws OperatorException {
+        NodeConfig.RebootRules rules = config.get().reboot();
+        if (!expectedBoot.equals(boot) || isRestarting) {
+            return;
+        }
+        if (!emptying.isOrdered() || !emptying.needs().isEmpty()) {
+            throw new OperatorException("not-drained", membership.name() + " is not empty");
+        }
+        if (rules.command().isEmpty()) {
+            failure = "has no reboot.command";
+            return;
+        }
+        isRestarting = true;
+        Thread.ofPlatform().daemon().name("reboot").start(() -> runCommand(rules));
+    }
+
+    /** The node says farewell first, so that it does not count as dead even if the command cuts the power. */
+    private void runCommand(NodeConfig.RebootRules rules) {
+        LOG.info(LogEvent.REBOOT_STEP, "running reboot.command");
+        LockSupport.parkNanos(FAREWELL_NANOS / 5);
+        membership.setAbsent(true);
+        LockSupport.parkNanos(FAREWELL_NANOS);
+        long deadline = System.nanoTime() + rules.timeout().toNanos();
+        Optional<String> error = run(rules.command(), rules.timeout());
+        while (error.isEmpty() && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(deadline - System.nanoTime());
+        }
+        failure = "reboot.command " + error.orElse("has succeeded, but the machine still runs");
+        isRestarting = false;
+        LOG.error(LogEvent.REBOOT_FAILED, "{}", failure);
+        membership.setAbsent(false);
+    }
+
+    /** Runs the check on another thread, unless that has begun. */
+    synchronized void startCheck() {
+        NodeConfig.RebootRules rules = config.get().reboot();
+        if (check == Probe.Check.NOT_RUN) {
+            check = Probe.Check.RUNNING;
+            Thread.ofPlatform().daemon().name("reboot check").start(() -> {
+                Optional<String> error =
+                        rules.check().isEmpty() ? Optional.empty() : run(rules.check(), rules.timeout());
+                checkOutput = error.orElse("");
+                check = error.isEmpty() ? Probe.Check.PASSED : Probe.Check.FAILED;
+            });
+        }
+    }
+
+    /** Returns how a program has failed. */
+    static Optional<String> run(String line, Duration timeout) {
+        try {
+            Optional<ChildProcesses.Result> result = ChildProcesses.run(
+                    new ProcessBuilder("/bin/sh", "-c", line)
+                            .directory(new File("/"))
+                            .redirectErrorStream(true),
+                    timeout);
+            if (result.isEmpty()) {
+                return Optional.of("has not ended within " + timeout.toSeconds() + " s");
+            }
+            String output = result.get().output().strip();
+            String end = PlainText.of(output.substring(Math.max(0, output.length() - MAX_OUTPUT_CHARS))
+                    .replace("\n", "; "));
+            return Optional.of("has ended with status " + result.get().status() + (end.isEmpty() ? "" : ": " + end))
+                    .filter(_ -> result.get().status() != 0);
+        } catch (IOException e) {
+            return Optional.of("cannot start: " + Failures.describe(e));
+        }
+    }
+}

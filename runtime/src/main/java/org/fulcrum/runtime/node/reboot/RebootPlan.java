@@ -1,0 +1,167 @@
+package org.fulcrum.runtime.node.reboot;
+
+import java.util.List;
+import org.fulcrum.runtime.api.NodeAvailability;
+
+/**
+ * A rolling reboot and its progress. Each node stores the latest one that it knows. The names of the components are
+ * keys of {@code fulcrum reboot --json}. Times are in milliseconds since 1970, by the leader's clock.
+ *
+ * @param leader the node that has taken the order
+ * @param by the name of the administrator
+ * @param version counts the changes
+ * @param stop why no further node is rebooted; empty while the reboot continues
+ * @param warnings what jobs may miss at their new homes, and the processes that have ended with their node
+ */
+public record RebootPlan(
+        String leader,
+        String by,
+        long startedMillis,
+        long version,
+        int atOnce,
+        boolean hibernates,
+        String reason,
+        String stop,
+        List<Node> nodes,
+        List<String> warnings) {
+    /** The stages of a node, in their usual order. */
+    public enum Stage {
+        WAITING,
+        /** The node gets the order to drain. */
+        CLOSING,
+        /** Jobs are leaving. */
+        EMPTYING,
+        /** A job cannot leave. The node waits for its end, and does not count as out of service. */
+        BLOCKED,
+        REBOOTING,
+        CHECKING,
+        /** The node is healthy, and gets its former availability. */
+        OPENING,
+        DONE,
+        /** The reboot has stopped, and the node gets its former availability. */
+        REOPENING,
+        /** The node was not rebooted, because the reboot has stopped. */
+        SKIPPED,
+        /** The node stays closed. */
+        FAILED;
+
+        /** Returns whether nothing more happens to the node. */
+        public boolean isFinal() {
+            return this == DONE || this == SKIPPED || this == FAILED;
+        }
+    }
+
+    /**
+     * One node.
+     *
+     * @param sinceMillis the start of the stage; while jobs are leaving, the last sign of progress
+     * @param seenMillis the node's last answer
+     * @param boot identifies the boot before the reboot; empty until the node has answered
+     * @param before the node's availability before the reboot, which it gets again
+     * @param detail what the node waits for, or why it has failed
+     */
+    public record Node(
+            String name,
+            Stage stage,
+            long sinceMillis,
+            long seenMillis,
+            String boot,
+            NodeAvailability.State before,
+            String reasonBefore,
+            String detail) {
+        Node in(Stage next, long nowMillis, String text) {
+            return new Node(name, next, nowMillis, seenMillis, boot, before, reasonBefore, text);
+        }
+
+        Node with(String text) {
+            return in(stage, sinceMillis, text);
+        }
+
+        Node seen(long nowMillis) {
+            return new Node(name, stage, sinceMillis, nowMillis, boot, before, reasonBefore, detail);
+        }
+    }
+
+    static RebootPlan of(RebootOrder order, String leader, String by, long nowMillis) {
+        List<Node> nodes = order.nodes().stream()
+                .map(name -> new Node(name, Stage.WAITING, 0, 0, "", NodeAvailability.State.OPEN, "", ""))
+                .toList();
+        return new RebootPlan(
+                leader,
+                by,
+                nowMillis,
+                0,
+                order.atOnce(),
+                order.hibernates(),
+                order.drainReason(),
+                "",
+                nodes,
+                List.of());
+    }
+
+    /** Returns whether all nodes are in a final stage. */
+    public boolean hasEnded() {
+        return nodes.stream().allMatch(node -> node.stage.isFinal());
+    }
+
+    /** Returns the number of nodes in a stage. */
+    public long count(Stage stage) {
+        return nodes.stream().filter(node -> node.stage == stage).count();
+    }
+
+    boolean isSameAs(RebootPlan other) {
+        return leader.equals(other.leader) && startedMillis == other.startedMillis;
+    }
+
+    RebootPlan with(List<Node> next, List<String> nextWarnings) {
+        return new RebootPlan(
+                leader, by, startedMillis, version + 1, atOnce, hibernates, reason, stop, next, nextWarnings);
+    }
+
+    /** The first cause counts. */
+    RebootPlan stopped(String cause) {
+        return stop.isEmpty()
+                ? new RebootPlan(leader, by, startedMillis, version, atOnce, hibernates, reason, cause, nodes, warnings)
+                : this;
+    }
+
+    /** Returns what other nodes need of the plan: the stages, and the causes of failures. */
+    RebootPlan summary() {
+        return new RebootPlan(
+                leader,
+                by,
+                startedMillis,
+                version,
+                atOnce,
+                hibernates,
+                reason,
+                stop,
+                nodes.stream()
+                        .map(node -> new Node(
+                                node.name,
+                                node.stage,
+                                0,
+                                0,
+                                "",
+                                NodeAvailability.State.OPEN,
+                                "",
+                                node.stage == Stage.FAILED ? node.detail : ""))
+                        .toList(),
+                List.of());
+    }
+
+    /** Returns the plan without the texts that may name the files of users. */
+    RebootPlan withoutDetails() {
+        return new RebootPlan(
+                leader,
+                by,
+                startedMillis,
+                version,
+                atOnce,
+                hibernates,
+                reason,
+                stop,
+                nodes.stream().map(node -> node.with("")).toList(),
+                List.of());
+    }
+}

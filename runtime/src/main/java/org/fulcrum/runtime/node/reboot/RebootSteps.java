@@ -1,0 +1,243 @@
+package org.fulcrum.runtime.node.reboot;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.node.reboot.RebootPlan.Stage;
+
+/**
+ * Decides the next steps of a rolling reboot. Does no I/O. Each order can be repeated, so a new runtime simply
+ * continues.
+ */
+final class RebootSteps {
+    /** A node counts as blocked if none of its jobs has been on its way for this time, in milliseconds. */
+    static final long BLOCKED_MILLIS = 10_000;
+
+    /** A node that is done stays closed for this time, so that the jobs of the next node are first in Slurm's queue. */
+    static final long HEAD_START_MILLIS = 3_000;
+
+    private static final int MAX_WARNINGS = 100;
+    private static final int MAX_DETAIL_CHARS = 400;
+    private static final Set<Stage> OUT_OF_SERVICE =
+            Set.of(Stage.CLOSING, Stage.EMPTYING, Stage.REBOOTING, Stage.CHECKING);
+
+    /** What the leader can order a node to do. */
+    enum Kind {
+        DRAIN,
+        RESTART,
+        CHECK,
+        /** Gives the node its former availability. */
+        RESTORE
+    }
+
+    /** An order, and the stage of the node after it has succeeded. */
+    record Order(RebootPlan.Node node, Kind kind, Stage next) {}
+
+    /** The plan, which must be stored before the orders are sent. */
+    record Turn(RebootPlan plan, List<Order> orders) {}
+
+    private final RebootPlan plan;
+    private final long nowMillis;
+    private final Duration timeout;
+    private final List<Order> orders = new ArrayList<>();
+    private final List<String> warnings;
+    private long freeTurns;
+
+    private RebootSteps(RebootPlan plan, long nowMillis, Duration timeout) {
+        this.plan = plan;
+        this.nowMillis = nowMillis;
+        this.timeout = timeout;
+        warnings = new ArrayList<>(plan.warnings());
+    }
+
+    /** Returns the nodes whose state {@link #next} needs. */
+    static List<String> toProbe(RebootPlan plan) {
+        return plan.nodes().stream()
+                .filter(node -> node.stage() != Stage.WAITING && !node.stage().isFinal())
+                .map(RebootPlan.Node::name)
+                .toList();
+    }
+
+    /** Returns the next turn. A node without a probe has not answered. */
+    static Turn next(RebootPlan plan, Map<String, Probe> probes, long nowMillis, Duration timeout) {
+        return new RebootSteps(plan, nowMillis, timeout).decide(probes);
+    }
+
+    private Turn decide(Map<String, Probe> probes) {
+        List<RebootPlan.Node> nodes = plan.nodes().stream()
+                .map(node -> Optional.ofNullable(probes.get(node.name()))
+                        .map(probe -> advance(node.seen(nowMillis), probe))
+                        .orElseGet(() -> whileSilent(node)))
+                .collect(Collectors.toCollection(ArrayList::new));
+        RebootPlan next = nodes.stream()
+                .filter(node -> node.stage() == Stage.FAILED)
+                .findFirst()
+                .map(node -> plan.stopped(node.name() + " has failed"))
+                .orElse(plan);
+        freeTurns = next.stop().isEmpty()
+                ? plan.atOnce()
+                        - nodes.stream()
+                                .filter(node -> OUT_OF_SERVICE.contains(node.stage()))
+                                .count()
+                : 0;
+        // A node that has become empty after a wait comes before those that still work.
+        nodes.replaceAll(node -> node.stage() == Stage.BLOCKED
+                        && probes.containsKey(node.name())
+                        && probes.get(node.name()).emptying().needs().isEmpty()
+                        && freeTurns-- > 0
+                ? node.in(Stage.EMPTYING, nowMillis, "")
+                : node);
+        nodes.replaceAll(node -> node.stage() != Stage.WAITING
+                ? node
+                : !next.stop().isEmpty()
+                        ? node.in(Stage.SKIPPED, nowMillis, "")
+                        : freeTurns-- > 0
+                                ? node.in(Stage.CLOSING, nowMillis, "").seen(nowMillis)
+                                : node);
+        return new Turn(next.with(nodes, warnings), orders);
+    }
+
+    private RebootPlan.Node whileSilent(RebootPlan.Node node) {
+        if (node.stage() == Stage.WAITING || node.stage().isFinal()) {
+            return node;
+        }
+        boolean isRebooting = node.stage() == Stage.REBOOTING;
+        if (isLate(isRebooting ? node.sinceMillis() : node.seenMillis())) {
+            return failed(
+                    node,
+                    (isRebooting ? "has not returned" : "has not answered") + " within " + timeout.toSeconds() + " s");
+        }
+        return node.with(isRebooting ? "" : "does not answer");
+    }
+
+    private boolean isLate(long sinceMillis) {
+        return nowMillis - sinceMillis > timeout.toMillis();
+    }
+
+    private RebootPlan.Node failed(RebootPlan.Node node, String cause) {
+        return node.in(Stage.FAILED, nowMillis, PlainText.shortened(cause, MAX_DETAIL_CHARS));
+    }
+
+    private RebootPlan.Node advance(RebootPlan.Node node, Probe probe) {
+        return switch (node.stage()) {
+            case CLOSING -> close(node, probe);
+            case EMPTYING, BLOCKED -> empty(node, probe);
+            case REBOOTING -> reboot(node, probe);
+            case CHECKING -> check(node, probe);
+            case OPENING -> {
+                boolean hasFollower = !plan.hibernates() && plan.count(Stage.CLOSING) + plan.count(Stage.EMPTYING) > 0;
+                yield hasFollower && nowMillis - node.sinceMillis() < HEAD_START_MILLIS
+                        ? node
+                        : order(node, Kind.RESTORE, Stage.DONE);
+            }
+            case REOPENING -> order(node, Kind.RESTORE, Stage.SKIPPED);
+            case WAITING, DONE, SKIPPED, FAILED -> node;
+        };
+    }
+
+    private RebootPlan.Node order(RebootPlan.Node node, Kind kind, Stage next) {
+        orders.add(new Order(node, kind, next));
+        return node;
+    }
+
+    private RebootPlan.Node close(RebootPlan.Node node, Probe probe) {
+        if (isLate(node.sinceMillis())) {
+            return failed(node, "has not begun its drain: " + node.detail());
+        }
+        RebootPlan.Node known = !node.boot().isEmpty()
+                ? node
+                : new RebootPlan.Node(
+                        node.name(),
+                        node.stage(),
+                        node.sinceMillis(),
+                        nowMillis,
+                        probe.boot(),
+                        probe.availability(),
+                        probe.reason(),
+                        "");
+        return order(known, Kind.DRAIN, Stage.EMPTYING);
+    }
+
+    private RebootPlan.Node empty(RebootPlan.Node node, Probe probe) {
+        List<NodeNeed> needs = probe.emptying().needs();
+        if (!probe.emptying().isOrdered()) {
+            return failed(node, "another order has replaced its drain");
+        }
+        if (!probe.boot().equals(node.boot())) {
+            return node.in(Stage.CHECKING, nowMillis, "");
+        }
+        if (plan.count(Stage.FAILED) > 0 || !plan.stop().isEmpty() && node.stage() == Stage.BLOCKED) {
+            return node.in(Stage.REOPENING, nowMillis, "");
+        }
+        if (needs.isEmpty() && node.stage() == Stage.BLOCKED) {
+            return node.with("is empty, and waits for its turn");
+        }
+        if (needs.isEmpty()) {
+            probe.emptying().warnings().stream()
+                    .map(text -> PlainText.shortened(node.name() + ": " + text, MAX_DETAIL_CHARS))
+                    .filter(text -> !warnings.contains(text))
+                    .limit(Math.max(0, MAX_WARNINGS - warnings.size()))
+                    .toList()
+                    .forEach(warnings::add);
+            return order(node.in(Stage.REBOOTING, nowMillis, ""), Kind.RESTART, Stage.REBOOTING);
+        }
+        String text = describe(needs, probe.until());
+        if (node.stage() == Stage.EMPTYING && needs.stream().anyMatch(NodeNeed::underWay)) {
+            return node.in(Stage.EMPTYING, nowMillis, text);
+        }
+        return node.stage() == Stage.EMPTYING && nowMillis - node.sinceMillis() > BLOCKED_MILLIS
+                ? node.in(Stage.BLOCKED, nowMillis, text)
+                : node.with(text);
+    }
+
+    private static String describe(List<NodeNeed> needs, String until) {
+        NodeNeed first =
+                needs.stream().min(Comparator.comparing(NodeNeed::underWay)).orElseThrow();
+        String end = first.underWay() || first.subject().isEmpty()
+                ? ""
+                : until.isEmpty() ? "waits for the job's end; " : "waits until " + until + " at the latest; ";
+        return end
+                + PlainText.shortened(first.describe(), MAX_DETAIL_CHARS)
+                + (needs.size() > 1 ? "; and " + (needs.size() - 1) + " more" : "");
+    }
+
+    private RebootPlan.Node reboot(RebootPlan.Node node, Probe probe) {
+        if (!probe.boot().equals(node.boot())) {
+            return node.in(Stage.CHECKING, nowMillis, "");
+        }
+        if (!probe.failure().isEmpty() || isLate(node.sinceMillis())) {
+            return failed(
+                    node,
+                    probe.failure().isEmpty()
+                            ? "has not rebooted within " + timeout.toSeconds() + " s"
+                            : probe.failure());
+        }
+        if (probe.isRestarting()) {
+            return node;
+        }
+        return probe.emptying().isOrdered() && probe.emptying().needs().isEmpty()
+                ? order(node, Kind.RESTART, Stage.REBOOTING)
+                : node.in(Stage.EMPTYING, nowMillis, "");
+    }
+
+    private RebootPlan.Node check(RebootPlan.Node node, Probe probe) {
+        return switch (probe.check()) {
+            case PASSED -> node.in(Stage.OPENING, nowMillis, "");
+            case FAILED -> failed(node, "reboot.check " + probe.checkOutput());
+            case RUNNING -> node.with("");
+            case NOT_RUN -> {
+                if (probe.notReady().isEmpty()) {
+                    yield order(node.with(""), Kind.CHECK, Stage.CHECKING);
+                }
+                yield isLate(node.sinceMillis()) ? failed(node, probe.notReady()) : node.with(probe.notReady());
+            }
+        };
+    }
+}

@@ -1,0 +1,52 @@
+package org.fulcrum.runtime.node.requests;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.List;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.linux.net.PeerCredentials;
+import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.node.operator.ClusterOperator;
+import org.fulcrum.runtime.node.requeue.SlurmJobs;
+import org.fulcrum.runtime.node.socket.ApiJson;
+import org.fulcrum.runtime.security.Action;
+import org.fulcrum.runtime.security.Caller;
+
+/**
+ * Handles the requests about Slurm at the local socket: {@code slurm-prolog}, {@code slurm-start} and
+ * {@code slurm-waits}.
+ */
+final class SlurmVerbs {
+    private SlurmVerbs() {}
+
+    /** Answers Slurm's Prolog when the guests have made room for a job. */
+    static JsonObject prolog(ClusterOperator.MemberParts member, Caller caller) throws OperatorException {
+        caller.require(Action.NODE_REQUEST);
+        return LocalReplies.ok(
+                "hasRoom",
+                new JsonPrimitive(
+                        member.nodeParts().map(node -> node.slurm().makeRoom()).orElse(true)));
+    }
+
+    /** Tells a proxy whether it must wait for a job that has moved, instead of starting its script. */
+    static JsonObject start(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
+        SlurmJobs.Start start = member.nodeParts()
+                .orElseThrow(() -> new OperatorException("no-node", "this member is an observer"))
+                .jobs()
+                .slurm()
+                .answerProxy(caller.pid(), caller.uid());
+        JsonObject answer = LocalReplies.ok("job", new JsonPrimitive(start.job().orElse("")));
+        start.warning().ifPresent(text -> answer.addProperty("warning", text));
+        return answer;
+    }
+
+    /** Returns the jobs that have left their allocation, and wait for a new one. */
+    static JsonObject waits(ClusterOperator.MemberParts member, Visibility view) {
+        return LocalReplies.ok(
+                "waits",
+                ApiJson.write(member.nodeParts()
+                        .filter(node -> node.slurm().watch().isPresent())
+                        .map(node -> node.jobs().slurm().stored().waits(view::seesProgramsOf))
+                        .orElse(List.of())));
+    }
+}

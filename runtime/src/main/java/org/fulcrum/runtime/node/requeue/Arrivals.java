@@ -1,0 +1,153 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resumes the stored jobs that Slurm has started on this node. Their proxies ask for that again and again. Thread-safe.
+ */
+final class Arrivals {
+    private static final Logger LOG = LoggerFactory.getLogger(Arrivals.class);
+    private static final int MAX_IN_FLIGHT = 4;
+
+    /** A job that fails to resume keeps its allocation for this time, because the cause may pass. */
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Requeue.Context context;
+    private final Set<String> arriving = ConcurrentHashMap.newKeySet();
+    private final Semaphore turns = new Semaphore(MAX_IN_FLIGHT, true);
+
+    Arrivals(Requeue.Context context) {
+        this.context = context;
+    }
+
+    /** Begins to resume a job, unless that is under way. Does not wait. */
+    void note(String jobId, String slurmId) {
+        if (arriving.add(jobId)) {
+            Thread.ofPlatform().daemon().name("resume " + jobId).start(() -> {
+                try {
+                    resume(jobId, slurmId);
+                } catch (IOException | RuntimeException e) {
+                    LOG.warn(
+                            LogEvent.SLURM_FAILED,
+                            "the resume of job {} has not ended, trying again: {}",
+                            jobId,
+                            Failures.describe(e));
+                } finally {
+                    LockSupport.parkNanos(RETRY_NANOS);
+                    arriving.remove(jobId);
+                }
+            });
+        }
+    }
+
+    boolean isArriving(String jobId) {
+        return arriving.contains(jobId);
+    }
+
+    private void resume(String jobId, String slurmId) throws IOException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            Optional<SlurmJob> job =
+                    SlurmController.job(slurmId).filter(found -> isNewAllocation(found, context.self()));
+            if (job.isEmpty()) {
+                return;
+            }
+            Optional<Ticket> ticket = Ticket.of(job.get()).filter(Ticket::isOpen);
+            Optional<Reason> failure = attempt(
+                    jobId,
+                    ticket.filter(found -> found.flags().contains(Ticket.Flag.FORCE))
+                            .isPresent());
+            if (failure.isEmpty()) {
+                context.faults().reached(SlurmFaultPoint.SLURM_RESUMED);
+                if (ticket.isPresent()) {
+                    Tickets.settle(job.get(), ticket.get());
+                }
+                return;
+            }
+            String code = failure.get().code();
+            if (code.equals("not-stored") || code.equals("in-doubt")) {
+                return;
+            }
+            if (code.equals(Obstacle.CHANGED_FILE.code()) || System.nanoTime() - startNanos > TIMEOUT_NANOS) {
+                giveUp(job.get(), jobId, failure.get());
+                return;
+            }
+            LockSupport.parkNanos(RETRY_NANOS);
+        }
+    }
+
+    /** The proxy of the allocation that a job has just left for storage asks for the job, too. */
+    static boolean isNewAllocation(SlurmJob job, String node) {
+        return job.isRunning()
+                && job.isOn(node)
+                && Ticket.of(job)
+                        .filter(ticket -> ticket.isOpen() && job.restarts() <= ticket.restarts())
+                        .isEmpty();
+    }
+
+    private Optional<Reason> attempt(String jobId, boolean acceptsChangedFiles) {
+        turns.acquireUninterruptibly();
+        try {
+            MoveResult result = context.jobs().resumeHere(jobId, acceptsChangedFiles);
+            return result instanceof MoveResult.Refused(List<Reason> reasons)
+                    ? Optional.of(reasons.getFirst())
+                    : Optional.of(Obstacle.TARGET.blocker(result.describe())).filter(_ -> !result.succeeded());
+        } catch (OperatorException e) {
+            return Optional.of(Reason.blocker(e.code(), Failures.describe(e)));
+        } finally {
+            turns.release();
+        }
+    }
+
+    /** The job stays stored. It waits for a person if the cause lies in the job, and else for another node. */
+    private void giveUp(SlurmJob job, String jobId, Reason cause) throws IOException {
+        boolean needsPerson = cause.code().equals(Obstacle.CHANGED_FILE.code())
+                || cause.code().equals(Obstacle.STORAGE.code());
+        LOG.warn(
+                LogEvent.SLURM_FAILED,
+                "job {} cannot resume on this node, and {}: {}",
+                jobId,
+                needsPerson ? "is held in Slurm" : "waits for another node",
+                cause.text());
+        Ticket ticket = Ticket.of(job)
+                .filter(Ticket::isOpen)
+                .orElseGet(() -> Ticket.issue(job, jobId, Ticket.State.HELD, Set.of(), System.currentTimeMillis()))
+                .withRestarts(job.restarts())
+                .with(Ticket.State.HELD);
+        SlurmController.change(job.id(), now -> List.of(TicketSettings.comment(now, ticket)));
+        SlurmController.requeue(job, true);
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        Optional<SlurmJob> waiting = Optional.empty();
+        while (waiting.isEmpty() && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(RETRY_NANOS / 4);
+            waiting = SlurmController.job(job.id()).filter(SlurmJob::isPending);
+        }
+        if (waiting.isPresent()) {
+            if (!needsPerson) { // Slurm refuses to exclude the last node, and the job then stays held
+                SlurmController.update(
+                        waiting.get(),
+                        "ExcNodeList=" + (job.demands().excludedNodes() + "," + job.nodeList()).replaceFirst("^,", ""));
+            }
+            Tickets.queue(waiting.get(), needsPerson ? ticket : ticket.with(Ticket.State.STORED));
+        }
+    }
+}

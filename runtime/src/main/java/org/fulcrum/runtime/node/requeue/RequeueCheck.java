@@ -1,0 +1,255 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.JobUnits;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.JobGroups;
+import org.fulcrum.runtime.slurm.PowerSaving;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmNode;
+import org.fulcrum.runtime.slurm.SlurmPartition;
+import org.fulcrum.runtime.slurm.SlurmSettings;
+
+/**
+ * Checks whether a running job can leave its allocation, and in which way. Asks the controller.
+ *
+ * @param node the job's node
+ * @param directObstacle why the job must not stay on its node after the requeue, even for seconds
+ * @param idleLimit time after which Slurm switches this node off if it has no allocation
+ */
+record RequeueCheck(
+        Job job,
+        SlurmJob slurmJob,
+        BatchProxy proxy,
+        SlurmNode node,
+        boolean partitionStartsJobs,
+        Optional<String> directObstacle,
+        List<Reason> warnings,
+        Optional<Duration> idleLimit) {
+    private static final String AS_GUESTS = "; its processes can still move as guests";
+
+    static OperatorException refusal(Job job, String cause) {
+        return new OperatorException(Obstacle.SLURM.code(), "Slurm job " + job.slurmId() + " " + cause);
+    }
+
+    /** Does the checks that need no controller. */
+    static BatchProxy localChecks(String self, Job job, LocalJobs jobs) throws OperatorException {
+        BatchProxy proxy = BatchProxy.find(self, job.slurmId(), job.uid())
+                .orElseThrow(() -> refusal(
+                        job,
+                        "has no batch script with Fulcrum's proxy on this node; see docs/administrators/slurm.md"
+                                + AS_GUESTS));
+        if (JobGroups.isFrozen(proxy.pid())) {
+            throw refusal(job, "is suspended");
+        }
+        if (proxy.job().hasRunningStep()) {
+            throw refusal(job, "has a running srun" + AS_GUESTS);
+        }
+        Set<Integer> others = proxy.followers();
+        others.removeAll(jobs.members(job));
+        for (int pid : others) {
+            if (ProcessId.of(pid).isAlive()
+                    && !ProcFs.status(pid, "Name").orElse("fulcrum-").startsWith("fulcrum-")
+                    && !jobs.members(job).contains(pid)
+                    && ProcessId.of(pid).isAlive()) {
+                throw refusal(job, "has process " + pid + ", which is no part of job " + job.id() + AS_GUESTS);
+            }
+        }
+        return proxy;
+    }
+
+    /**
+     * Does all checks, and throws the first obstacle. {@code maxAge} applies to the answers about the whole cluster.
+     */
+    static RequeueCheck of(String self, Job job, LocalJobs jobs, ClusterFacts cluster, Duration maxAge)
+            throws OperatorException, IOException {
+        SlurmJob slurmJob = SlurmController.job(job.slurmId())
+                .filter(found -> found.owner().uid() == job.uid())
+                .orElseThrow(() -> refusal(job, "is unknown to the controller"));
+        if (Ticket.of(slurmJob).filter(Ticket::isOpen).isPresent()) {
+            throw new OperatorException(
+                    "not-now", "the last handover of job " + job.id() + " has not ended; try again");
+        }
+        Optional<String> obstacle = obstacle(slurmJob, System.currentTimeMillis());
+        if (obstacle.isPresent()) {
+            throw refusal(job, obstacle.get() + AS_GUESTS);
+        }
+        BatchProxy proxy = localChecks(self, job, jobs);
+        SlurmSettings settings = cluster.settings().get(maxAge);
+        if (settings.trackingObstacle().isPresent()) {
+            throw refusal(
+                    job,
+                    "cannot change its node: "
+                            + settings.trackingObstacle().get().describe());
+        }
+        String mode = proxy.variable("SLURM_OPEN_MODE");
+        if (mode.isEmpty() ? !settings.appendsOutput() : !mode.startsWith("a")) {
+            throw refusal(
+                    job,
+                    "would lose its output in a requeue; set JobFileAppend=1, and submit without --open-mode=truncate");
+        }
+        SlurmNode node =
+                SlurmController.node(self).orElseThrow(() -> refusal(job, "runs on a node that Slurm does not know"));
+        List<SlurmPartition> partitions = cluster.partitions().get(maxAge);
+        List<Reason> warnings = Stream.of(
+                        settings.handoverRisks().stream()
+                                .map(SlurmSettings.Problem::describe)
+                                .toList(),
+                        HandoverWarnings.ofScript(
+                                script(settings, self, job),
+                                !proxy.variable("SLURM_STEPMGR").isEmpty()),
+                        HandoverWarnings.ofBindings(proxy))
+                .flatMap(List::stream)
+                .map(Obstacle.SLURM::warning)
+                .toList();
+        return new RequeueCheck(
+                job,
+                slurmJob,
+                proxy,
+                node,
+                partitions.stream()
+                        .filter(partition ->
+                                partition.name().equals(slurmJob.demands().partition()))
+                        .allMatch(SlurmPartition::startsJobs),
+                settings.epilogObstacles(self).stream()
+                        .findFirst()
+                        .map(SlurmSettings.Problem::describe)
+                        .or(() -> shutdownObstacle(node)),
+                warnings,
+                PowerSaving.idleLimit(settings, node, partitions));
+    }
+
+    /** After the requeue, Slurm takes the node for idle while the processes are still there. */
+    static Optional<String> shutdownObstacle(SlurmNode node) {
+        String cause = " " + node.name() + " at the requeue, before the processes have left; use `fulcrum drain "
+                + node.name() + " --jobs --hibernate`, or ";
+        if (node.awaitsReboot()) {
+            return Optional.of("Slurm would reboot" + cause + "run `scontrol cancel_reboot " + node.name() + "`");
+        }
+        return node.awaitsPowerDown()
+                ? Optional.of("Slurm would power down" + cause + "run `scontrol update NodeName=" + node.name()
+                        + " State=RESUME`")
+                : Optional.empty();
+    }
+
+    /** Returns whether the job must go through storage, because a requeue removes its private directories. */
+    boolean hasPrivateDirectories() {
+        return proxy.hasOwnMounts(JobUnits.parent());
+    }
+
+    /** Throws why the job cannot get an allocation on a certain other node, whichever it is. */
+    void requireMovable(boolean canStore) throws OperatorException {
+        if (hasPrivateDirectories() && !canStore) {
+            throw refusal(
+                    job,
+                    "has private directories, which a requeue removes; it can move if all nodes have a checkpoint.directory");
+        }
+        if (directObstacle.isPresent() && (!hasPrivateDirectories() || node.awaitsShutdown())) {
+            throw refusal(job, "cannot change its node: " + directObstacle.get());
+        }
+        if (!partitionStartsJobs) {
+            throw refusal(
+                    job,
+                    "would not start again, because the partition "
+                            + slurmJob.demands().partition() + " is closed");
+        }
+    }
+
+    /** Returns a blocker if Slurm's power saving could switch this node off during a move of the expected duration. */
+    Optional<Reason> powerSavingBlocker(double moveMillis) {
+        Duration needed = PowerSaving.HANDOVER_TIME.plusMillis(Math.round(2 * moveMillis));
+        return idleLimit
+                .filter(limit -> limit.compareTo(needed) <= 0)
+                .map(limit -> Obstacle.SLURM.blocker("Slurm powers this node down " + limit.toSeconds()
+                        + " s after the requeue, and the handover can take " + needed.toSeconds()
+                        + " s; raise SuspendTime, or add the node to SuspendExcNodes"));
+    }
+
+    static Optional<String> obstacle(SlurmJob job, long nowMillis) {
+        if (!job.isBatch()) {
+            return Optional.of("is interactive, and Slurm requeues only batch jobs");
+        }
+        if (job.demands().nodeCount() > 1 || job.demands().isHeterogeneous()) {
+            return Optional.of("has several nodes or parts");
+        }
+        if (job.demands().hasDevices()) {
+            return Optional.of("has generic resources, such as GPUs");
+        }
+        if (!job.reservation().isEmpty()) {
+            return Optional.of("runs in the reservation " + job.reservation());
+        }
+        if (!job.isRunning()) {
+            return Optional.of("is " + job.state().toLowerCase(Locale.ROOT));
+        }
+        boolean isLate = job.times().endSeconds() != 0 && job.times().endSeconds() * 1000 <= nowMillis;
+        return isLate ? Optional.of("has reached its time limit") : Optional.empty();
+    }
+
+    private static String script(SlurmSettings settings, String self, Job job) {
+        return KernelFiles.read(settings.spoolDirectory(self)
+                .resolve("job%05d".formatted(Long.parseLong(job.slurmId())), "slurm_script"));
+    }
+
+    /**
+     * Returns the other nodes on which Slurm could start the job now, by their names in Slurm.
+     *
+     * @param goesFirst whether the job may take room that Slurm keeps for a job that waits
+     */
+    Set<String> nodesWithRoom(List<SlurmNode> nodes, boolean goesFirst) throws IOException {
+        Set<String> excluded = SlurmController.names(slurmJob.demands().excludedNodes());
+        return nodes.stream()
+                .filter(to -> !to.name().equals(node.name())
+                        && !excluded.contains(to.name())
+                        && to.fits(slurmJob.demands(), node)
+                        && (goesFirst || !to.isPlanned()))
+                .map(SlurmNode::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the refusal for a job without room. {@code where} is such as {@code n2} or {@code another node}. */
+    OperatorException noRoom(String where) {
+        SlurmJob.Demands demands = slurmJob.demands();
+        return refusal(
+                job,
+                "needs "
+                        + (demands.isExclusive()
+                                ? "a whole node"
+                                : demands.processors() + (demands.processors() == 1 ? " processor" : " processors"))
+                        + " and " + demands.memoryBytes() / 1_000_000 + " MB in partition " + demands.partition()
+                        + ", and Slurm has no such room on " + where);
+    }
+
+    RequeueRecord firstRecord(String target, Ticket ticket, boolean hasPlaceholder, long nowMillis) {
+        return new RequeueRecord(
+                job,
+                RequeueRecord.Stage.PREPARING,
+                target,
+                target,
+                slurmJob.demands().isExclusive()
+                        ? 0
+                        : Math.ceilDiv(slurmJob.demands().processors(), node.threadsPerCore()),
+                slurmJob.restarts(),
+                slurmJob.times().endSeconds() * 1000,
+                slurmJob.isRequeueable(),
+                "",
+                ticket.addTo(""),
+                slurmJob.demands().partition(),
+                hasPlaceholder,
+                0);
+    }
+}

@@ -1,0 +1,300 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.move.JobTransport;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Moves jobs of Slurm together with their allocation, and stores them. Thread-safe. */
+final class Requeues implements JobTransport {
+    private static final Logger LOG = LoggerFactory.getLogger(Requeues.class);
+    private static final JobMoves.Options AFTER_RESTART =
+            new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.OTHER);
+
+    /** A job keeps the room of its placeholder for this time, if it fails for a passing cause. */
+    private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Requeue.Context context;
+    private final ClusterFacts cluster;
+    private final RoomQueue rooms;
+    private final Function<BatchProxy, TotalTime> totalTimes;
+    private final FailedHandovers failures = new FailedHandovers();
+    private final Map<String, Requeue> open = new ConcurrentHashMap<>();
+
+    Requeues(
+            Requeue.Context context,
+            ClusterFacts cluster,
+            RoomQueue rooms,
+            Function<BatchProxy, TotalTime> totalTimes) {
+        this.context = context;
+        this.cluster = cluster;
+        this.rooms = rooms;
+        this.totalTimes = totalTimes;
+    }
+
+    /** Continues the handovers of the previous runtime. */
+    void start() {
+        try {
+            for (RequeueRecord record : context.records().readAll()) {
+                startThread(new Requeue(context, record, AFTER_RESTART, _ -> {}, true), _ -> {});
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot continue the handovers of Slurm jobs: " + e.getMessage(), e);
+        }
+    }
+
+    private void startThread(Requeue requeue, Consumer<Requeue> first) {
+        open.put(requeue.job().id(), requeue);
+        Thread.ofPlatform().daemon().name("requeue " + requeue.job().id()).start(() -> {
+            first.accept(requeue);
+            requeue.run();
+            open.remove(requeue.job().id(), requeue);
+        });
+    }
+
+    /** Returns the handovers that have not ended. */
+    Collection<Requeue> all() {
+        return open.values();
+    }
+
+    Optional<Requeue> of(String jobId) {
+        return Optional.ofNullable(open.get(jobId));
+    }
+
+    private static Duration maxAge(MoveCause cause) {
+        return cause == MoveCause.ORDER ? Duration.ZERO : ClusterFacts.SHARED_AGE;
+    }
+
+    private RequeueCheck check(Job job, Duration maxAge) throws OperatorException, IOException {
+        if (open.containsKey(job.id())) {
+            throw new OperatorException("not-now", "job " + job.id() + " is moving already");
+        }
+        return RequeueCheck.of(context.self(), job, context.jobs(), cluster, maxAge);
+    }
+
+    /** Does the checks for one destination, or for any other node. */
+    private RequeueCheck check(Job job, Optional<String> node, MoveCause cause) throws OperatorException, IOException {
+        RequeueCheck check = check(job, maxAge(cause));
+        boolean isToStorage = node.equals(Optional.of(Job.STORAGE));
+        if ((isToStorage || check.hasPrivateDirectories())
+                && job.keeperPid() == 0
+                && !check.proxy().survivesStoring()) {
+            throw RequeueCheck.refusal(
+                    job, "has started with the proxy of release 0.2, so it cannot be stored before it has moved once");
+        }
+        if (isToStorage) {
+            if (check.node().awaitsShutdown()
+                    && context.jobs().areLeaving()
+                    && !context.jobs().runningJobs().stream().allMatch(Job::isOfSlurm)) {
+                throw new OperatorException(
+                        "not-now", "Slurm shuts the node down after its last job, so the other jobs must leave first");
+            }
+            return check;
+        }
+        check.requireMovable(context.jobs().canStore());
+        if (node.isPresent()
+                && !hasPlaceholderOn(job, node.get())
+                && !check.nodesWithRoom(cluster.nodes().get(maxAge(cause)), cause == MoveCause.DRAIN)
+                        .contains(SlurmController.slurmName(node.get()))) {
+            throw check.noRoom(node.get());
+        }
+        return check;
+    }
+
+    private boolean hasPlaceholderOn(Job job, String node) {
+        return rooms.nodeOf(job).equals(Optional.of(SlurmController.slurmName(node)));
+    }
+
+    private static Reason blocker(Exception obstacle) {
+        return Reason.blocker(
+                obstacle instanceof OperatorException known ? known.code() : Obstacle.SLURM.code(),
+                Failures.describe(obstacle));
+    }
+
+    @Override
+    public Predicate<String> possibleHomes(Job job) throws OperatorException {
+        if (rooms.nodeOf(job).isPresent()) {
+            return node -> hasPlaceholderOn(job, node);
+        }
+        try {
+            RequeueCheck check = check(job, Optional.empty(), MoveCause.DRAIN);
+            Set<String> names = check.nodesWithRoom(
+                    cluster.nodes().get(ClusterFacts.SHARED_AGE), context.jobs().areLeaving());
+            if (names.isEmpty()) {
+                throw check.noRoom("another node now");
+            }
+            return node -> names.contains(SlurmController.slurmName(node));
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+    }
+
+    /** Consoles ask about all jobs without a node, again and again. These questions do not reach the controller. */
+    @Override
+    public Verdict explain(Job job, Optional<String> node, JobMoves.Options options) {
+        try {
+            if (node.isEmpty() && options.cause() != MoveCause.ORDER) {
+                BatchProxy unusedProxy = RequeueCheck.localChecks(context.self(), job, context.jobs());
+                return context.moves().explain(job, node, options);
+            }
+            return examine(check(job, node, options.cause()), node, options);
+        } catch (OperatorException | IOException obstacle) {
+            return Verdict.of(List.of(blocker(obstacle)), 0, 0);
+        }
+    }
+
+    private Verdict examine(RequeueCheck check, Optional<String> node, JobMoves.Options options) {
+        boolean isDirect = !node.equals(Optional.of(Job.STORAGE)) && !check.hasPrivateDirectories();
+        Verdict verdict = context.moves().explain(check.job(), isDirect ? node : Optional.of(Job.STORAGE), options);
+        List<Reason> reasons = new ArrayList<>(verdict.reasons());
+        reasons.addAll(check.warnings());
+        check.powerSavingBlocker(verdict.estimatedTotalMillis())
+                .filter(_ -> isDirect)
+                .ifPresent(reasons::add);
+        return Verdict.of(reasons, verdict.estimatedBytes(), verdict.estimatedPauseMillis())
+                .withTotalMillis(verdict.estimatedTotalMillis());
+    }
+
+    @Override
+    public MoveResult move(Job job, String node, JobMoves.Options options, Consumer<Reason> warnings)
+            throws OperatorException {
+        boolean isToStorage = node.equals(Job.STORAGE);
+        RequeueCheck check;
+        try {
+            if (!isToStorage && options.cause() != MoveCause.ORDER) {
+                requireAnotherTry(job);
+            }
+            check = check(job, Optional.of(node), options.cause());
+        } catch (OperatorException | IOException obstacle) {
+            return new MoveResult.Refused(List.of(blocker(obstacle)));
+        }
+        Verdict verdict = examine(check, Optional.of(node), options);
+        if (!verdict.possible()) {
+            return new MoveResult.Refused(verdict.reasons().stream()
+                    .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                    .toList());
+        }
+        long now = System.currentTimeMillis();
+        RequeueRecord record = check.firstRecord(
+                node, ticket(check, isToStorage, options.cause(), now), hasPlaceholderOn(job, node), now);
+        Requeue requeue = new Requeue(context, record, options, warnings, false);
+        startThread(
+                requeue,
+                started -> started.begin(check.slurmJob(), check.proxy(), () -> {
+                    cluster.nodes().forget();
+                    rooms.remove(job);
+                }));
+        MoveResult result = await(requeue);
+        if (result.succeeded()) {
+            check.warnings().forEach(warnings);
+        }
+        return result;
+    }
+
+    private void requireAnotherTry(Job job) throws OperatorException {
+        Optional<String> exhausted = failures.obstacle(job.id());
+        if (exhausted.isPresent()) {
+            throw RequeueCheck.refusal(job, exhausted.get());
+        }
+    }
+
+    /** Only a drain goes first. A person who stores a job also decides when the job resumes. */
+    private Ticket ticket(RequeueCheck check, boolean isToStorage, MoveCause cause, long nowMillis) {
+        Ticket.State state = isToStorage && cause == MoveCause.ORDER
+                ? Ticket.State.HELD
+                : isToStorage || check.hasPrivateDirectories() ? Ticket.State.STORED : Ticket.State.MOVING;
+        Ticket ticket = Ticket.issue(
+                check.slurmJob(),
+                check.job().id(),
+                state,
+                cause == MoveCause.DRAIN ? Set.of(Ticket.Flag.FIRST) : Set.of(),
+                nowMillis);
+        return cause == MoveCause.OVERDUE
+                ? ticket.withTime(
+                                ticket.leftSeconds(),
+                                totalTimes.apply(check.proxy()).moreSeconds(ticket))
+                        .with(Ticket.Flag.ROUND)
+                : ticket;
+    }
+
+    private MoveResult await(Requeue requeue) throws OperatorException {
+        try {
+            MoveResult result = requeue.end().join();
+            open.remove(requeue.job().id(), requeue);
+            if (result instanceof MoveResult.RolledBack(Reason cause) && requeue.hasRequeued()) {
+                failures.add(requeue.job().id(), cause.text());
+            }
+            return result;
+        } catch (CompletionException unfinished) {
+            throw (OperatorException) Objects.requireNonNull(unfinished.getCause());
+        }
+    }
+
+    @Override
+    public void seekRoom(Job job, MoveResult failure, boolean isTemporary) {
+        rooms.giveUp(job, isTemporary ? ROOM_TIMEOUT : Duration.ZERO);
+        if (failure instanceof MoveResult.Refused(List<Reason> reasons)
+                && reasons.getFirst().code().equals(Obstacle.SLURM.code())) {
+            try {
+                requireAnotherTry(job);
+                RequeueCheck check = check(job, Optional.empty(), MoveCause.DRAIN);
+                if (examine(check, Optional.empty(), AFTER_RESTART).possible()) {
+                    rooms.add(job, check.slurmJob());
+                }
+            } catch (OperatorException obstacle) {
+                LOG.debug("job {} gets no placeholder", job.id(), obstacle);
+            } catch (IOException e) {
+                LOG.warn(
+                        LogEvent.SLURM_FAILED,
+                        "job {} gets no placeholder, so the queue may take all room: {}",
+                        job.label(),
+                        e.getMessage());
+            }
+        }
+    }
+
+    @Override
+    public Optional<String> waitOf(Job job) {
+        return of(job.id())
+                .flatMap(Requeue::describeWait)
+                .or(() -> rooms.waitOf(job).map(reason -> "continues until Slurm has room on another node: " + reason));
+    }
+
+    /** Each rollback costs two requeues. */
+    @Override
+    public boolean rollsBackCheaply() {
+        return false;
+    }
+
+    /** Lets a drain try the jobs again whose handovers have failed. */
+    void forgetFailures() {
+        failures.clear();
+    }
+}

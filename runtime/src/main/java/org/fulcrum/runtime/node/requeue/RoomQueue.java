@@ -1,0 +1,147 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.Placeholder;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmException;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets Slurm find room for the jobs of a drain, before its queue gets the room. Each job has a {@link Placeholder}, and
+ * continues untouched until that has started. Thread-safe.
+ */
+final class RoomQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(RoomQueue.class);
+
+    /** A node that has refused a job is tried again after this time. */
+    private static final long EXCLUSION_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** The placeholder of a job. Its node is empty while it waits. */
+    private record Place(String slurmId, String reason, String node, long sinceNanos) {}
+
+    private record Exclusion(String jobId, String node) {}
+
+    private final String self;
+    private final LocalJobs jobs;
+    private final Map<String, Place> byJob = new ConcurrentHashMap<>();
+    private final Map<Exclusion, Long> excludedNanos = new ConcurrentHashMap<>();
+
+    /** True while Slurm may have placeholders of this node that this object does not know. */
+    private boolean mayHaveStrays;
+
+    RoomQueue(String self, LocalJobs jobs) {
+        this.self = self;
+        this.jobs = jobs;
+    }
+
+    private String name() {
+        return "fulcrum-room-" + SlurmController.slurmName(self);
+    }
+
+    /** Lets the next update remove the placeholders of an earlier runtime. */
+    synchronized void takeOver() {
+        mayHaveStrays = true;
+    }
+
+    /** Submits a placeholder, unless the job has one. */
+    synchronized void add(Job job, SlurmJob slurmJob) throws IOException {
+        if (byJob.containsKey(job.id())) {
+            return;
+        }
+        long now = System.nanoTime();
+        excludedNanos.values().removeIf(since -> now - since > EXCLUSION_NANOS);
+        Set<String> excluded = Stream.concat(
+                        Stream.of(self),
+                        excludedNanos.keySet().stream()
+                                .filter(pair -> pair.jobId.equals(job.id()))
+                                .map(Exclusion::node))
+                .collect(Collectors.toSet());
+        long minutes =
+                Math.ceilDiv(Ticket.secondsUntil(slurmJob.times().endSeconds() * 1000, System.currentTimeMillis()), 60);
+        Placeholder placeholder = new Placeholder(name(), slurmJob, minutes, excluded);
+        mayHaveStrays = true;
+        String id;
+        try {
+            id = placeholder.submitAsRoot();
+        } catch (SlurmException refused) { // the partition may be closed to root's account
+            id = placeholder.submitAsOwner(false);
+        }
+        byJob.put(job.id(), new Place(id, "Priority", "", now));
+        LOG.info(LogEvent.SLURM_HANDOVER, "job {} waits for room, with the placeholder {}", job.label(), id);
+    }
+
+    /** Returns Slurm's reason, while the placeholder of a job has not started. */
+    Optional<String> waitOf(Job job) {
+        return Optional.ofNullable(byJob.get(job.id()))
+                .filter(place -> place.node.isEmpty())
+                .map(Place::reason);
+    }
+
+    /** Returns the node on which the placeholder of a job runs, by its name in Slurm. */
+    Optional<String> nodeOf(Job job) {
+        return Optional.ofNullable(byJob.get(job.id())).map(Place::node).filter(node -> !node.isEmpty());
+    }
+
+    /**
+     * Gives up room that the job has failed to use, if the job has had it for some time. Its next placeholder avoids
+     * that node.
+     */
+    void giveUp(Job job, Duration minAge) {
+        Place place = byJob.get(job.id());
+        if (place != null && !place.node.isEmpty() && System.nanoTime() - place.sinceNanos >= minAge.toNanos()) {
+            excludedNanos.put(new Exclusion(job.id(), place.node), System.nanoTime());
+            remove(job);
+        }
+    }
+
+    /** Cancels the placeholder of a job. After a failure, the next update does that. */
+    synchronized void remove(Job job) {
+        Place place = byJob.remove(job.id());
+        try {
+            if (place != null) {
+                SlurmController.cancel(place.slurmId);
+            }
+        } catch (IOException e) {
+            mayHaveStrays = true;
+        }
+    }
+
+    /** Reads the states of all placeholders with one question, and cancels those that no job needs. */
+    synchronized void update() throws IOException {
+        if (byJob.isEmpty() && !mayHaveStrays) {
+            return;
+        }
+        mayHaveStrays = true;
+        List<Job> running = jobs.runningJobs();
+        byJob.keySet()
+                .retainAll(jobs.areLeaving() ? running.stream().map(Job::id).collect(Collectors.toSet()) : Set.of());
+        Map<String, SlurmJob> found = SlurmController.jobs("--states=PENDING,RUNNING", "--name=" + name()).stream()
+                .collect(Collectors.toMap(SlurmJob::id, job -> job, (first, _) -> first));
+        byJob.values().removeIf(place -> !found.containsKey(place.slurmId));
+        byJob.replaceAll((_, place) -> {
+            SlurmJob job = Objects.requireNonNull(found.remove(place.slurmId));
+            return job.isRunning() && !place.node.isEmpty()
+                    ? place
+                    : new Place(
+                            place.slurmId, job.waitsFor(), job.isRunning() ? job.nodeList() : "", System.nanoTime());
+        });
+        if (!found.isEmpty()) {
+            SlurmController.cancel(found.keySet().toArray(String[]::new));
+        }
+        mayHaveStrays = false;
+    }
+}

@@ -1,0 +1,274 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.move.JobTransport;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.move.steps.FaultPoints;
+import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.node.slurm.SlurmWatch;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Role;
+import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.JobGroups;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmPartition;
+import org.fulcrum.runtime.wire.RecordFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the parts that give jobs of Slurm new allocations. Without Slurm, they do nothing. Thread-safe. */
+public final class SlurmJobs implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SlurmJobs.class);
+    private static final int RECORD_VERSION = 1;
+    private static final long POLL_NANOS = 1_000_000_000;
+    private static final long PREEMPTION_POLL_NANOS = 3 * POLL_NANOS;
+
+    private final Requeue.Context context;
+    private final Supplier<Duration> maxTotalTime;
+    private final ClusterFacts cluster = new ClusterFacts();
+    private final RoomQueue rooms;
+    private final Requeues requeues;
+    private final Arrivals arrivals;
+    private final Tenants tenants;
+    private final StoredSlurmJobs stored;
+    private final SlurmNeeds needs;
+    private long preemptionsNanos = System.nanoTime();
+    private volatile boolean closed;
+
+    /** Creates the parts. {@code maxTotalTime} returns zero if jobs must end at their time limit. */
+    public SlurmJobs(
+            String self,
+            JobMoves moves,
+            LocalJobs jobs,
+            SlurmWatch watch,
+            NodeConfig config,
+            Supplier<Duration> maxTotalTime) {
+        context = new Requeue.Context(
+                self,
+                moves,
+                jobs,
+                watch,
+                new RecordFiles<>(
+                        config.stateDirectory().resolve("slurm"), ".requeue", RequeueRecord.class, RECORD_VERSION),
+                new FaultPoints(config.runDirectory()));
+        this.maxTotalTime = maxTotalTime;
+        rooms = new RoomQueue(self, jobs);
+        requeues = new Requeues(context, cluster, rooms, this::totalTimeOf);
+        arrivals = new Arrivals(context);
+        tenants = new Tenants(context, id -> requeues.of(id).isPresent() || arrivals.isArriving(id), this::totalTimeOf);
+        stored = new StoredSlurmJobs(jobs);
+        needs = new SlurmNeeds(requeues, watch);
+    }
+
+    private TotalTime totalTimeOf(BatchProxy proxy) {
+        return TotalTime.of(
+                proxy.variable(TotalTime.VARIABLE),
+                maxTotalTime.get(),
+                context.jobs().canStore());
+    }
+
+    /** Continues the work of the previous runtime. */
+    public void start() {
+        requeues.start();
+        if (SlurmController.isInstalled()) {
+            if (context.jobs().areLeaving()) {
+                rooms.takeOver();
+            }
+            Thread.ofPlatform().daemon().name("slurm jobs").start(this::run);
+        }
+    }
+
+    private void run() {
+        while (!closed) {
+            try {
+                tenants.update();
+                rooms.update();
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("cannot check the jobs of Slurm", e);
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    /** Returns the part of Slurm in one move of a job. */
+    public JobParticipant participantOf(Job job) {
+        return job.isOfSlurm() ? new SlurmParticipant(context.self(), job) : JobParticipant.NONE;
+    }
+
+    /** Returns what moves a job: the handover for a job of Slurm, and the engine for all others. */
+    public JobTransport transportOf(Job job) {
+        return job.isOfSlurm() ? requeues : context.moves();
+    }
+
+    /** Returns the stored jobs. */
+    public StoredSlurmJobs stored() {
+        return stored;
+    }
+
+    /** Returns what finds the needs of a drain. */
+    public SlurmNeeds needs() {
+        return needs;
+    }
+
+    /** Lets a drain try the jobs again whose handovers have failed. */
+    public void forgetFailures() {
+        requeues.forgetFailures();
+    }
+
+    /** Returns whether Slurm has given a job an allocation on this node, whose proxy waits for the job. */
+    public boolean isAwaited(Job job) {
+        return job.isOfSlurm()
+                && BatchProxy.find(context.self(), job.slurmId(), job.uid())
+                        .filter(proxy -> proxy.awaits(job.id()))
+                        .isPresent();
+    }
+
+    /**
+     * The answer to a proxy that starts.
+     *
+     * @param job the job for which the proxy must wait; empty if it must start the script
+     * @param warning a line for the job's output
+     */
+    public record Start(Optional<String> job, Optional<String> warning) {}
+
+    /** Answers the proxy with this pid. */
+    public Start answerProxy(int pid, int uid) throws OperatorException {
+        Optional<BatchProxy> proxy = JobGroups.of(pid).map(groups -> new BatchProxy(pid, groups));
+        if (proxy.isEmpty() || !SlurmController.isInstalled()) {
+            throw new OperatorException(Obstacle.SLURM.code(), "this node does not see the caller's job in Slurm");
+        }
+        try {
+            Optional<String> job = proxy.get().variable("SLURM_RESTART_COUNT").isEmpty()
+                    ? Optional.empty()
+                    : awaitedJob(proxy.get().job().id(), uid);
+            return new Start(job, totalTimeOf(proxy.get()).warning().filter(_ -> job.isEmpty()));
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+    }
+
+    /** A controller that has crashed may have lost the ticket of a stored job. */
+    private Optional<String> awaitedJob(String slurmId, int uid) throws IOException, OperatorException {
+        Optional<Ticket> ticket = SlurmController.job(slurmId).flatMap(Ticket::of);
+        Optional<String> job = ticket.filter(Ticket::isOpen).map(Ticket::job);
+        if (job.isEmpty()) {
+            job = context.jobs().storedJobs().stream()
+                    .filter(found -> found.slurmId().equals(slurmId) && found.uid() == uid)
+                    .map(Job::id)
+                    .findFirst();
+        }
+        if (job.isEmpty() && ticket.isPresent()) {
+            Tickets.restoreLimit(slurmId);
+        }
+        return job;
+    }
+
+    /** Resumes a stored job if the process with this pid is in the job's new allocation. Does not wait. */
+    public void noteProxy(int pid, String jobId, String slurmId) {
+        if (JobGroups.of(pid).filter(groups -> groups.id().equals(slurmId)).isPresent()) {
+            arrivals.note(jobId, slurmId);
+        }
+    }
+
+    /** Cancels the handover of a job while it waits for Slurm. Returns its target. */
+    public String cancel(Job job, Caller caller) throws OperatorException {
+        if (rooms.waitOf(job).isPresent()) {
+            throw new OperatorException(
+                    "not-now",
+                    "job " + job.id() + " continues untouched until Slurm has room; `fulcrum undrain " + context.self()
+                            + "` ends its wait");
+        }
+        Requeue requeue = requeues.of(job.id())
+                .filter(_ -> context.moves().beforeFreeze(job, () -> true).isEmpty()
+                        && context.moves().openMoves().stream()
+                                .noneMatch(move -> move.job().id().equals(job.id())))
+                .orElseThrow(() -> new OperatorException("not-moving", "no move is in progress"));
+        if (requeue.cause() != MoveCause.ORDER && !caller.role().includes(Role.OPERATOR)) {
+            throw new OperatorException(
+                    "not-root", "the job must leave its node; only an operator may cancel this move");
+        }
+        return requeue.cancel(caller.toString());
+    }
+
+    /**
+     * Finds the jobs that Slurm preempts, with one question for the whole cluster. One node of the site calls this
+     * regularly.
+     */
+    public void findPreemptedJobs() {
+        if (!context.watch().isPresent() || System.nanoTime() - preemptionsNanos < PREEMPTION_POLL_NANOS) {
+            return;
+        }
+        preemptionsNanos = System.nanoTime();
+        try {
+            String partitions = cluster.partitions().get(Duration.ofSeconds(30)).stream()
+                    .filter(SlurmPartition::requeuesPreemptedJobs)
+                    .map(SlurmPartition::name)
+                    .collect(Collectors.joining(","));
+            if (!partitions.isEmpty()) {
+                SlurmController.jobs("--states=RUNNING", "--partition=" + partitions).stream()
+                        .filter(job -> job.isPreempted()
+                                && job.isRequeueable()
+                                && job.demands().nodeCount() == 1
+                                && Ticket.of(job).filter(Ticket::isOpen).isEmpty())
+                        .forEach(job -> context.jobs().reportPreemption(job.nodeList(), job.id()));
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot find the jobs that Slurm preempts", e);
+        }
+    }
+
+    /** Stores a job of this node that Slurm preempts. Does not wait. */
+    public void preempt(String slurmId) {
+        context.jobs().runningJobs().stream()
+                .filter(job ->
+                        job.slurmId().equals(slurmId) && requeues.of(job.id()).isEmpty())
+                .forEach(job -> Tenants.hibernate(context, job, MoveCause.PRIORITY, "Slurm preempts it"));
+    }
+
+    /**
+     * Returns the id of a task of an array that is named as in squeue, such as {@code 120_1}. Other names stay as they
+     * are.
+     */
+    public static String idOf(String name) throws OperatorException {
+        try {
+            return name.matches("\\d{1,10}_\\d{1,10}") && SlurmController.isInstalled()
+                    ? SlurmController.job(name).map(SlurmJob::id).orElse(name)
+                    : name;
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+    }
+
+    /** Returns those jobs that have ended in Slurm, as far as the controller answers. */
+    public static Set<String> endedAmong(Set<String> slurmIds) {
+        try {
+            Set<String> ended = new HashSet<>(SlurmController.isInstalled() ? slurmIds : Set.of());
+            if (!ended.isEmpty()) {
+                SlurmController.jobs().forEach(job -> ended.remove(job.id()));
+            }
+            return ended;
+        } catch (IOException silent) {
+            return Set.of();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        requeues.all().forEach(Requeue::stop);
+    }
+}

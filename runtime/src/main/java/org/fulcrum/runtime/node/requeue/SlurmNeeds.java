@@ -1,0 +1,89 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.node.slurm.SlurmWatch;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmNode;
+
+/** Finds what Slurm and the handovers still need this machine for. Does not ask the controller. Thread-safe. */
+public final class SlurmNeeds {
+    private final Requeues requeues;
+    private final SlurmWatch watch;
+
+    SlurmNeeds(Requeues requeues, SlurmWatch watch) {
+        this.requeues = requeues;
+        this.watch = watch;
+    }
+
+    /** Returns one need per open handover. */
+    public List<NodeNeed> ofHandovers() {
+        return requeues.all().stream()
+                .map(requeue -> requeue.describeWait()
+                        .map(text ->
+                                new NodeNeed(NodeNeed.Kind.JOB, requeue.job().id(), text, !requeue.isStuck()))
+                        .orElse(NodeNeed.moving(requeue.job().id())))
+                .sorted(Comparator.comparing(NodeNeed::subject))
+                .toList();
+    }
+
+    /** Returns what Slurm still has on this node, besides the given jobs of Fulcrum. */
+    public List<NodeNeed> others(List<Job> known) {
+        if (!watch.isPresent()) {
+            return SlurmController.hasLocalStep()
+                    ? List.of(new NodeNeed(
+                            NodeNeed.Kind.JOB,
+                            "",
+                            "Slurm runs a job here, but Fulcrum cannot ask Slurm; see `fulcrum doctor`"))
+                    : List.of();
+        }
+        Set<String> ids = Stream.concat(known.stream(), requeues.all().stream().map(Requeue::job))
+                .map(Job::slurmId)
+                .collect(Collectors.toSet());
+        List<NodeNeed> needs = new ArrayList<>();
+        watch.jobs().stream()
+                .filter(job ->
+                        !ids.contains(job.id()) && !job.processes("step_*").isEmpty())
+                .forEach(job -> needs.add(new NodeNeed(
+                        NodeNeed.Kind.JOB,
+                        Job.SLURM_PREFIX + job.id(),
+                        "runs without Fulcrum on this node; wait for its end, or cancel it")));
+        if (!needs.isEmpty() || !ids.stream().allMatch(String::isEmpty)) {
+            return needs;
+        }
+        if (watch.node().map(SlurmNode::hasJobs).orElse(true)) {
+            watch.refreshSoon();
+            return List.of(new NodeNeed(
+                    NodeNeed.Kind.JOB,
+                    "",
+                    watch.node().isEmpty()
+                            ? "Slurm's controller has not answered yet"
+                            : "Slurm still has an allocation on this node"));
+        }
+        return SlurmController.hasLocalProcess("fulcrum-epilog")
+                ? List.of(new NodeNeed(NodeNeed.Kind.JOB, "", "the Epilog of a job that has left has not ended", true))
+                : List.of();
+    }
+
+    /** Returns the need of a node on which Slurm may start jobs. A drain of the jobs ends this need. */
+    public Optional<NodeNeed> ofOpenNode(boolean areJobsLeaving) {
+        return watch.node()
+                .filter(node -> !node.isDrained())
+                .map(_ ->
+                        new NodeNeed(NodeNeed.Kind.JOB, "", "Slurm may still start jobs on this node", areJobsLeaving));
+    }
+
+    /** Returns the processes in the allocations of this node. The needs name their jobs. */
+    public Set<Integer> processes() {
+        return watch.jobs().stream()
+                .flatMap(job -> job.processes("step_*").stream())
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,79 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmException;
+import org.fulcrum.runtime.slurm.SlurmJob;
+
+/** The reservation that keeps the room for a job, and leads the job to its target. Used by one thread. */
+final class TargetReservation {
+    /** The job must start within this time, because it must end before the reservation. */
+    private static final int EXTRA_MINUTES = 3;
+
+    private final String self;
+    private final Job job;
+    private final String name;
+    private String reservedNode = "";
+
+    TargetReservation(String self, Job job) {
+        this.self = self;
+        this.job = job;
+        name = BatchProxy.reservationOf(job.id());
+    }
+
+    /** Reserves the whole local node, because it may be drained, and no other job must start while it is open. */
+    void create(RequeueRecord record) throws IOException {
+        boolean overlaps = record.target().equals(self) || record.hasPlaceholder();
+        long left = record.ticket(System.currentTimeMillis()).leftSeconds();
+        SlurmController.reserve(new SlurmController.Reservation(
+                name,
+                record.target(),
+                record.partition(),
+                overlaps ? 0 : record.cores(),
+                job.uid(),
+                left == 0 ? "UNLIMITED" : Long.toString(Math.ceilDiv(left, 60) + EXTRA_MINUTES),
+                overlaps));
+        reservedNode = record.target();
+    }
+
+    /**
+     * Puts a job that waits into the reservation, with its remaining time. The job is held whenever it lacks the
+     * reservation.
+     */
+    void bind(SlurmJob slurmJob, RequeueRecord record) throws IOException {
+        try {
+            if (!reservedNode.equals(record.target())) {
+                SlurmController.setHeld(slurmJob, true);
+                remove(Optional.of(slurmJob));
+                create(record);
+            }
+            Ticket ticket = record.ticket(System.currentTimeMillis());
+            SlurmController.change(job.slurmId(), now -> {
+                List<String> settings =
+                        new ArrayList<>(List.of("ReqNodeList=", "ReservationName=" + name, "StartTime=now"));
+                settings.addAll(TicketSettings.limit(now, ticket.leftSeconds()));
+                if (!record.ticketText().isEmpty()) {
+                    settings.add(TicketSettings.comment(now, ticket.with(Ticket.State.MOVING)));
+                }
+                return settings;
+            });
+        } catch (SlurmException failed) {
+            reservedNode = "";
+            throw failed;
+        }
+    }
+
+    /** Slurm removes no reservation that a job has. */
+    void remove(Optional<SlurmJob> living) throws IOException {
+        if (living.isPresent() && living.get().reservation().equals(name)) {
+            SlurmController.update(living.get(), "ReservationName=");
+        }
+        SlurmController.removeReservation(name);
+        reservedNode = "";
+    }
+}

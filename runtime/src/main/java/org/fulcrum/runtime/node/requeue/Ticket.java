@@ -1,0 +1,202 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ObjLongConsumer;
+import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.slurm.SlurmJob;
+
+/**
+ * What Slurm stores about a job that has left an allocation: one word in the job's AdminComment, which only
+ * administrators can change. With it, any node can finish a handover, and a proxy knows that it must not start the
+ * script.
+ *
+ * @param job the id in Fulcrum
+ * @param restarts Slurm's count of requeues during the allocation that the job has left
+ * @param terms the job's settings before its first handover
+ * @param leftSeconds the time that remains of the job's limit; 0 if it has no limit
+ * @param moreSeconds the time that the job gets in addition when it resumes from storage
+ * @param grantedSeconds the time that {@link TotalTime} has granted beyond the first limit
+ */
+record Ticket(
+        String job,
+        State state,
+        int restarts,
+        Terms terms,
+        Set<Flag> flags,
+        long leftSeconds,
+        long moreSeconds,
+        long grantedSeconds) {
+    /** Where the job is. */
+    enum State {
+        /** The job's processes are on its old node, which will move them. */
+        MOVING,
+        /** The job is being stored, or is stored. Slurm does not have the job's remaining time and priority yet. */
+        STORED,
+        /** The job is stored, and waits for `fulcrum resume` or `scontrol release`. */
+        HELD,
+        /** The job is stored, and waits in the queue. */
+        QUEUED,
+        /** The job is in an allocation. After another requeue, its script starts again. */
+        RUNNING
+    }
+
+    /** The options of a job that waits. */
+    enum Flag {
+        /** The job gets the next room, before the queue. */
+        FIRST,
+        /** The job resumes even if its files have changed. */
+        FORCE,
+        /** The additional time counts against the job's total time. */
+        ROUND
+    }
+
+    /** The settings that a handover changes. The times are 0 if the job has none. */
+    record Terms(long limitMinutes, long minMinutes, int nice, boolean isRequeueable) {}
+
+    private static final Pattern WORD =
+            Pattern.compile(" ?fulcrum:job=(j-[a-z0-9]{1,32})((?:,[a-z]+=[a-z0-9-]{1,18})*)");
+
+    /** Returns the ticket of a job that begins to leave its allocation. */
+    static Ticket issue(SlurmJob slurmJob, String job, State state, Set<Flag> flags, long nowMillis) {
+        Optional<Ticket> earlier = of(slurmJob).filter(ticket -> ticket.job.equals(job));
+        SlurmJob.Times times = slurmJob.times();
+        Terms terms = new Terms(
+                earlier.map(ticket -> ticket.terms.limitMinutes).orElse(times.limitMinutes()),
+                earlier.map(ticket -> ticket.terms.minMinutes).orElse(times.minMinutes()),
+                slurmJob.nice(),
+                slurmJob.isRequeueable());
+        return new Ticket(
+                job,
+                state,
+                slurmJob.restarts(),
+                terms,
+                flags,
+                secondsUntil(times.endSeconds() * 1000, nowMillis),
+                slurmJob.isPreempted()
+                                && times.limitMinutes() != 0 // Slurm has cut the job's time down to the grace time
+                        ? Math.max(0, times.startSeconds() + 60 * times.limitMinutes() - times.endSeconds())
+                        : 0,
+                earlier.map(Ticket::grantedSeconds).orElse(0L));
+    }
+
+    /** Returns the value for {@link #leftSeconds}. {@code endMillis} is 0 for a job without a limit. */
+    static long secondsUntil(long endMillis, long nowMillis) {
+        return endMillis == 0 ? 0 : Math.max(1, (endMillis - nowMillis) / 1000);
+    }
+
+    static Optional<Ticket> of(SlurmJob slurmJob) {
+        return in(slurmJob.adminComment());
+    }
+
+    /**
+     * Skips unknown keys. An unknown state counts as {@link State#MOVING}, in which other nodes leave the job alone.
+     */
+    static Optional<Ticket> in(String comment) {
+        Matcher word = WORD.matcher(comment);
+        if (!word.find()) {
+            return Optional.empty();
+        }
+        Map<String, String> values = Stream.of(word.group(2).split(","))
+                .filter(pair -> !pair.isEmpty())
+                .map(pair -> pair.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
+        ToLongFunction<String> number = key ->
+                values.getOrDefault(key, "").matches("-?\\d{1,12}") ? Long.parseLong(values.getOrDefault(key, "")) : 0;
+        return Optional.of(new Ticket(
+                word.group(1),
+                Stream.of(State.values())
+                        .filter(known -> nameOf(known).equals(values.get("state")))
+                        .findFirst()
+                        .orElse(State.MOVING),
+                (int) number.applyAsLong("restarts"),
+                new Terms(
+                        number.applyAsLong("limit"),
+                        number.applyAsLong("min"),
+                        (int) number.applyAsLong("nice"),
+                        number.applyAsLong("norequeue") == 0),
+                Stream.of(Flag.values())
+                        .filter(flag -> number.applyAsLong(nameOf(flag)) != 0)
+                        .collect(Collectors.toSet()),
+                number.applyAsLong("left"),
+                number.applyAsLong("more"),
+                number.applyAsLong("granted")));
+    }
+
+    private static String nameOf(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns a comment without its ticket. Other words stay. */
+    static String without(String comment) {
+        return WORD.matcher(comment).replaceAll("").strip();
+    }
+
+    /** Returns a comment with this ticket. Other words stay. */
+    String addTo(String comment) {
+        StringBuilder word = new StringBuilder("fulcrum:job=" + job + ",state=" + nameOf(state));
+        ObjLongConsumer<String> add = (key, value) -> word.append(value == 0 ? "" : "," + key + "=" + value);
+        add.accept("restarts", restarts);
+        add.accept("limit", terms.limitMinutes);
+        add.accept("min", terms.minMinutes);
+        add.accept("nice", terms.nice);
+        add.accept("norequeue", terms.isRequeueable ? 0 : 1);
+        flags.stream().sorted().forEach(flag -> add.accept(nameOf(flag), 1));
+        add.accept("left", leftSeconds);
+        add.accept("more", moreSeconds);
+        add.accept("granted", grantedSeconds);
+        return (without(comment) + " " + word).strip();
+    }
+
+    /** Returns whether the job is between two allocations. */
+    boolean isOpen() {
+        return state != State.RUNNING;
+    }
+
+    boolean goesFirst() {
+        return flags.contains(Flag.FIRST);
+    }
+
+    Ticket with(State next) {
+        return new Ticket(job, next, restarts, terms, flags, leftSeconds, moreSeconds, grantedSeconds);
+    }
+
+    Ticket with(Flag flag) {
+        return new Ticket(
+                job,
+                state,
+                restarts,
+                terms,
+                Stream.concat(flags.stream(), Stream.of(flag)).collect(Collectors.toSet()),
+                leftSeconds,
+                moreSeconds,
+                grantedSeconds);
+    }
+
+    Ticket withRestarts(int count) {
+        return new Ticket(job, state, count, terms, flags, leftSeconds, moreSeconds, grantedSeconds);
+    }
+
+    Ticket withTime(long left, long more) {
+        return new Ticket(job, state, restarts, terms, flags, left, more, grantedSeconds);
+    }
+
+    /** Returns this ticket for a job that resumes from storage, and so gets its additional time. */
+    Ticket resumed() {
+        return new Ticket(
+                job,
+                state,
+                restarts,
+                terms,
+                flags,
+                leftSeconds + moreSeconds,
+                0,
+                grantedSeconds + (flags.contains(Flag.ROUND) ? moreSeconds : 0));
+    }
+}

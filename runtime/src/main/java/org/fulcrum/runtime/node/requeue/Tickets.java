@@ -1,0 +1,73 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.io.IOException;
+import java.util.List;
+import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+
+/** Changes jobs in Slurm as their tickets demand. Any node may repeat each change. Thread-safe. */
+final class Tickets {
+    private Tickets() {}
+
+    /** Returns whether Slurm still has the ticket of the same handover, or none. */
+    private static boolean isCurrent(SlurmJob job, Ticket ticket) {
+        return Ticket.of(job)
+                .map(stored -> stored.isOpen() && stored.restarts() <= ticket.restarts())
+                .orElse(true);
+    }
+
+    /** Puts a stored job that waits into the queue, or leaves it held if its ticket says so. */
+    static void queue(SlurmJob job, Ticket ticket) throws IOException {
+        boolean staysHeld = ticket.state() == Ticket.State.HELD;
+        if (!job.reservation().isEmpty()) {
+            SlurmController.update(job, "ReservationName=");
+        }
+        if (!staysHeld) {
+            SlurmController.setHeld(job, false);
+        }
+        SlurmController.change(
+                job.id(),
+                now -> !now.isPending() || !isCurrent(now, ticket)
+                        ? List.of()
+                        : staysHeld ? TicketSettings.held(now, ticket) : TicketSettings.queued(now, ticket));
+    }
+
+    /**
+     * Takes back everything that a handover has changed, at the job's new home. The job's time has run again since the
+     * start of its allocation.
+     */
+    static void settle(SlurmJob job, Ticket ticket) throws IOException {
+        if (job.reservation().equals(BatchProxy.reservationOf(ticket.job()))) {
+            SlurmController.update(job, "ReservationName=");
+            SlurmController.removeReservation(job.reservation());
+        }
+        if (ticket.state() == Ticket.State.QUEUED && ticket.goesFirst()) {
+            SlurmController.setHeld(job, false);
+        }
+        Ticket resumed = ticket.resumed();
+        settle(
+                job.id(),
+                resumed,
+                resumed.leftSeconds() == 0 ? 0 : (job.times().startSeconds() + resumed.leftSeconds()) * 1000);
+    }
+
+    /** Closes the ticket of a job that runs in an allocation again, unless another node has done that. */
+    static void settle(String slurmId, Ticket ticket, long endMillis) throws IOException {
+        SlurmController.change(
+                slurmId,
+                now -> now.isAllocated() && Ticket.of(now).isPresent() && isCurrent(now, ticket)
+                        ? TicketSettings.settled(now, ticket, endMillis, System.currentTimeMillis())
+                        : List.of());
+    }
+
+    /** Gives a job its whole time limit again, if Slurm has requeued it after it had moved. */
+    static void restoreLimit(String slurmId) throws IOException {
+        SlurmController.change(
+                slurmId,
+                job -> Ticket.of(job)
+                        .filter(ticket -> !ticket.isOpen() && (job.isPending() || job.isRunning()))
+                        .map(ticket -> TicketSettings.restarted(job, ticket))
+                        .orElse(List.of()));
+    }
+}

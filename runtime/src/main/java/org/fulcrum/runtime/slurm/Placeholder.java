@@ -1,0 +1,76 @@
+package org.fulcrum.runtime.slurm;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A job of Slurm that only sleeps. It has the demands of another job, and a priority just below that of a job of a
+ * drain. So Slurm gives it the next room that would fit the other job. It ends by itself 2 min after its start.
+ *
+ * @param minutes its time limit; 0 for that of the partition
+ */
+public record Placeholder(String name, SlurmJob model, long minutes, Set<String> excludedNodes) {
+    /** The highest priority that Slurm accepts. */
+    public static final long TOP_PRIORITY = 0xfffffffdL;
+
+    /** Submits the job as root, without licences. So no limit of the model's user applies. Returns its id. */
+    public String submitAsRoot() throws IOException {
+        return submit(List.of("--priority=" + (TOP_PRIORITY - 2)));
+    }
+
+    /** Submits the job for the model's user, account and QOS. Returns its id. */
+    public String submitAsOwner(boolean needsLicences) throws IOException {
+        SlurmJob.Owner owner = model.owner();
+        // Only an operator may set a priority, and sbatch gives up its rights before it submits.
+        List<String> options = new ArrayList<>(List.of(
+                "--uid=" + Integer.toUnsignedString(owner.uid()),
+                "--gid=" + Integer.toUnsignedString(owner.gid()),
+                "--begin=now+60"));
+        addUnlessEmpty(options, "--account=", owner.account());
+        addUnlessEmpty(options, "--qos=", owner.qos());
+        addUnlessEmpty(options, "--licenses=", needsLicences ? model.demands().licences() : "");
+        String id = submit(options);
+        SlurmCommands.run("scontrol", "update", "JobId=" + id, "Priority=" + (TOP_PRIORITY - 1), "StartTime=now");
+        return id;
+    }
+
+    private String submit(List<String> options) throws IOException {
+        SlurmJob.Demands demands = model.demands();
+        List<String> words = new ArrayList<>(List.of(
+                "sbatch",
+                "--parsable",
+                "--job-name=" + name,
+                "--comment=for job " + model.handle(),
+                "--partition=" + demands.partition(),
+                "--nodes=1",
+                "--ntasks=1",
+                "--no-requeue",
+                "--chdir=/",
+                "--output=/dev/null"));
+        words.add(demands.isExclusive() ? "--exclusive" : "--cpus-per-task=" + demands.processors());
+        addUnlessEmpty(words, "--mem=", demands.memoryBytes() == 0 ? "" : (demands.memoryBytes() >> 20) + "M");
+        addUnlessEmpty(words, "--time=", minutes == 0 ? "" : Long.toString(minutes));
+        addUnlessEmpty(words, "--constraint=", demands.constraint());
+        addUnlessEmpty(
+                words,
+                "--exclude=",
+                Stream.concat(
+                                excludedNodes.stream().map(SlurmController::slurmName),
+                                Stream.of(demands.excludedNodes()))
+                        .filter(list -> !list.isEmpty())
+                        .collect(Collectors.joining(",")));
+        words.addAll(options);
+        words.add("--wrap=exec sleep 120");
+        return SlurmCommands.submit(words);
+    }
+
+    private static void addUnlessEmpty(List<String> words, String option, String value) {
+        if (!value.isEmpty()) {
+            words.add(option + value);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package org.fulcrum.runtime.slurm;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.linux.sys.ChildProcesses;
+
+/** Runs Slurm's commands, which must be in the runtime's PATH. Thread-safe. */
+final class SlurmCommands {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Pattern RELEASE = Pattern.compile("\\b(\\d{2})\\.(\\d{2})\\.");
+    private static final Recent<Integer> KNOWN_RELEASE = new Recent<>(() -> releaseIn(run("scontrol", "--version")));
+
+    /** Slurm's commands read options from variables. And sbatch passes all variables on to its job. */
+    private static final Pattern KEPT_VARIABLE =
+            Pattern.compile("PATH|LD_LIBRARY_PATH|SLURM_CONF(_SERVER)?|SLURM_SACK_\\w+|TZ");
+
+    private SlurmCommands() {}
+
+    /** Returns the release of the commands, such as 2205. */
+    static int release() throws IOException {
+        return KNOWN_RELEASE.get(Duration.ofMinutes(1));
+    }
+
+    static int releaseIn(String version) {
+        Matcher found = RELEASE.matcher(version);
+        return found.find() ? Integer.parseInt(found.group(1) + found.group(2)) : 0;
+    }
+
+    /** Returns the output of a command, or empty if the command fails with the given text. */
+    static Optional<String> unless(String absence, String... words) throws IOException {
+        try {
+            return Optional.of(run(words));
+        } catch (SlurmException failed) {
+            if (failed.mentions(absence)) {
+                return Optional.empty();
+            }
+            throw failed;
+        }
+    }
+
+    /** Runs {@code sbatch --parsable}, and returns the id of the job. */
+    static String submit(List<String> words) throws IOException {
+        String output = run(words);
+        return output.lines()
+                .filter(line -> line.matches("\\d+(;.*)?"))
+                .map(line -> line.split(";", 2)[0])
+                .findFirst()
+                .orElseThrow(() -> new SlurmException("sbatch has printed no job id: " + output));
+    }
+
+    static String run(List<String> words) throws IOException {
+        return run(words.toArray(String[]::new));
+    }
+
+    static String run(String... words) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(KEPT_VARIABLE.asMatchPredicate().negate());
+        builder.environment()
+                .putAll(Map.of("SLURM_TIME_FORMAT", "%s", "SLURM_BITSTR_LEN", "0", "FULCRUM_PROXY", "off"));
+        Optional<ChildProcesses.Result> result = ChildProcesses.run(builder, TIMEOUT);
+        // strip() would also remove the separator of squeue's fields.
+        String output =
+                result.map(ended -> ended.output().replaceFirst("\\s+\\z", "")).orElse("timed out");
+        if (result.isEmpty() || result.get().status() != 0) {
+            throw new SlurmException("`" + Stream.of(words).limit(3).collect(Collectors.joining(" ")) + "` has failed: "
+                    + output.substring(output.lastIndexOf('\n') + 1));
+        }
+        return output;
+    }
+}

@@ -1,0 +1,27 @@
+package org.fulcrum.runtime.slurm;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What a site lets Fulcrum do beside Slurm.
+ *
+ * @param followsReboots {@code slurm.follow=reboot}: empty the node when Slurm is about to reboot it or power it down
+ * @param followsDrains {@code slurm.follow=drain}: empty the node when Slurm has drained it
+ * @param maxTotalTime {@code slurm.total.time}: the limit of {@code FULCRUM_TOTAL_TIME}; zero forbids that variable
+ */
+public record SlurmRules(boolean followsReboots, boolean followsDrains, Duration maxTotalTime) {
+    /** Nothing is allowed. */
+    public static final SlurmRules DEFAULT = new SlurmRules(false, false, Duration.ZERO);
+
+    /** Returns why a node must be emptied. */
+    public Optional<String> causeToEmpty(SlurmNode node) {
+        if (followsReboots && node.awaitsShutdown()) {
+            return Optional.of(node.awaitsReboot() ? "Slurm will reboot the node" : "Slurm will power the node down");
+        }
+        // A reboot with ASAP drains the node, too.
+        return followsDrains && node.isDrained() && !node.awaitsShutdown() && !node.isDrainedByFulcrum()
+                ? Optional.of("Slurm has drained the node: " + node.reason())
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,127 @@
+package org.fulcrum.runtime.node.requeue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the obstacles and warnings of a handover that need no controller. */
+class HandoverRulesTest {
+    @ParameterizedTest
+    @CsvSource({
+        "MIXED+DRAIN, none",
+        "MIXED+REBOOT_REQUESTED, cancel_reboot n1",
+        "ALLOCATED+DRAIN+REBOOT_REQUESTED, cancel_reboot n1",
+        "MIXED+DRAIN+POWER_DOWN, State=RESUME"
+    })
+    void pendingShutdownOfTheOldNodeIsAnObstacle(String state, String advice) {
+        String obstacle = RequeueCheck.shutdownObstacle(SlurmNode.parse("NodeName=n1 State=" + state))
+                .orElse("none");
+
+        assertTrue(obstacle.contains(advice), obstacle);
+    }
+
+    @Test
+    void onlyScriptThatUsesTheNodeListGetsAWarning() {
+        assertEquals(
+                List.of(), HandoverWarnings.ofScript("#!/bin/sh\n# no srun, no mpirun\necho $SLURM_JOB_ID\n", false));
+        assertEquals(
+                List.of("the script contains SLURM_JOB_NODELIST, but Slurm's variables will still name the old node"),
+                HandoverWarnings.ofScript("#!/bin/sh\nssh ${SLURM_JOB_NODELIST} true\n", false));
+    }
+
+    @Test
+    void jobStaysAfterTwoFailedHandoversUntilTheNextOrder() {
+        FailedHandovers failures = new FailedHandovers();
+        failures.add("j-a", "full");
+        failures.add("j-b", "full");
+        assertEquals(Optional.empty(), failures.obstacle("j-a"));
+
+        failures.add("j-a", "broken pipe");
+        assertTrue(failures.obstacle("j-a").orElseThrow().endsWith("broken pipe"));
+
+        failures.clear();
+        assertEquals(Optional.empty(), failures.obstacle("j-a"));
+    }
+
+    @Test
+    void jobAtItsTimeLimitStays() {
+        SlurmJob job =
+                SlurmJob.of(Map.of("State", "RUNNING", "BatchFlag", "1", "TimeLimit", "1:00", "EndTime", "1000"));
+        assertEquals(Optional.empty(), RequeueCheck.obstacle(job, 999_000));
+        assertEquals(Optional.of("has reached its time limit"), RequeueCheck.obstacle(job, 1_000_000));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2-200%5, JobArrayTaskLimit, '', true",
+        "7, JobArrayTaskLimit, '', true",
+        "2-200, Resources, '', false",
+        "2-200%5, BeginTime, '', false",
+        "7, JobArrayTaskLimit, 'fulcrum:job=j-a,state=queued', false"
+    })
+    void onlyTasksThatCouldTakeTheTurnAreDelayed(String tasks, String reason, String comment, boolean waits) {
+        assertEquals(
+                waits,
+                Turn.mustWait(
+                        SlurmJob.of(Map.of(
+                                "ArrayTaskID", tasks, "Reason", reason, "StartTime", "5000", "admin_comment", comment)),
+                        1000));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RUNNING, n1, 2, true", "RUNNING, n1, 1, false", "RUNNING, n2, 2, false", "SUSPENDED, n1, 2, false"})
+    void storedJobResumesOnlyInALaterAllocationOnThisNode(String state, String node, String restarts, boolean resumes) {
+        assertEquals(
+                resumes,
+                Arrivals.isNewAllocation(
+                        SlurmJob.of(Map.of(
+                                "State",
+                                state,
+                                "NodeList",
+                                node,
+                                "RestartCnt",
+                                restarts,
+                                "admin_comment",
+                                "fulcrum:job=j-a,state=stored,restarts=1")),
+                        "n1.example.org"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CANCELLED, queued, END",
+        "TIMEOUT, stored, NONE",
+        "PENDING, stored, QUEUE",
+        "PENDING, held, NONE",
+        "PENDING, queued, NONE",
+        "RUNNING, stored, NONE"
+    })
+    void onlyACancellationEndsAStoredJob(String state, String ticket, StoredSlurmJobs.Care care) {
+        assertEquals(
+                care,
+                StoredSlurmJobs.careFor(
+                        SlurmJob.of(Map.of("State", state, "admin_comment", "fulcrum:job=j-a,state=" + ticket))));
+    }
+
+    @Test
+    void onlyDirectoriesThatTheEpilogRemovesOnTheNodeAreRemoved(@TempDir Path root) throws IOException {
+        for (String path : List.of("node/ann/job.1", "node/cache", "job/ann/job.1/deep", "job/cache", "job/results")) {
+            Files.createDirectories(root.resolve(path));
+        }
+        PrologDirectories directories = PrologDirectories.of(Map.of(root + "/node", root + "/job"));
+        assertEquals(List.of(), directories.removable());
+        Files.delete(root.resolve("node/ann/job.1"));
+        assertEquals(List.of(root + "/job/ann/job.1"), directories.removable());
+    }
+}
