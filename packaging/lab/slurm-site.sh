@@ -22,6 +22,7 @@ if [ "$$" != 1 ]; then
   exit
 fi
 readonly model=$2 work=$3 root=$3/root
+trap 'exit 130' INT TERM # the first process of a namespace ignores signals without a handler
 
 say() { printf 'slurm-site: %s\n' "$*" >&2; }
 
@@ -40,12 +41,12 @@ install_everything() {
 }
 
 start_machine() { # NUMBER
-  local node=n$1 units=(slurmctld slurmdbd mariadb nfs-server)
+  local node=n$1 unit
   echo "$node" >"$root/etc/hostname"
   printf '[Match]\nType=ether\n[Network]\nAddress=10.77.0.%s/24\n' "$1" >"$root/etc/systemd/network/lab.network"
   sed -i "s/^bind.address=.*/bind.address=10.77.0.$1/" "$root/etc/fulcrum/node.properties"
   if [ "$node" != n1 ]; then
-    chroot "$root" systemctl --quiet mask "${units[@]}"
+    for unit in slurmctld slurmdbd mariadb nfs-server; do ln -s /dev/null "$root/etc/systemd/system/$unit.service"; done
     echo 'n1:/shared /shared nfs4 defaults,x-systemd.mount-timeout=0,retry=60 0 0' >>"$root/etc/fstab"
   fi
   mke2fs -q -t ext4 -d "$root" "$work/$node" 4G

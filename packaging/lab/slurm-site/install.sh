@@ -56,8 +56,9 @@ END
 echo "CREATE USER IF NOT EXISTS slurm@localhost IDENTIFIED VIA unix_socket; GRANT ALL ON slurm_acct_db.* TO slurm@localhost;" |
   sed 's/; /;\n/' >/etc/mysql/slurm.sql
 printf '[mariadbd]\ninit_file=/etc/mysql/slurm.sql\n' >/etc/mysql/mariadb.conf.d/99-slurm.cnf
-for unit in slurmdbd slurmctld slurmd; do
+for unit in fulcrum slurmdbd slurmctld slurmd; do
   mkdir -p "/etc/systemd/system/$unit.service.d"
-  printf '[Service]\nRestart=on-failure\nRestartSec=10\n' >"/etc/systemd/system/$unit.service.d/restart.conf"
+  printf '[Unit]\nRequiresMountsFor=/shared\n[Service]\nRestart=on-failure\nRestartSec=10\nTimeoutStartSec=15min\n' \
+    >"/etc/systemd/system/$unit.service.d/emulation.conf"
 done
-systemctl --quiet enable fulcrum slurmdbd slurmctld slurmd
+systemctl --quiet enable systemd-networkd systemd-networkd-wait-online fulcrum slurmdbd slurmctld slurmd

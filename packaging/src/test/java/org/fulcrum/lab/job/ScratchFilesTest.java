@@ -106,6 +106,24 @@ class ScratchFilesTest {
     }
 
     @Test
+    void socketOfTheNodeIsNamedBeforeTheMove() throws IOException {
+        lab.exec(
+                        "n1",
+                        "sh",
+                        "-ec",
+                        "cd /tmp; for s in open.sock closed.sock; do perl -MIO::Socket::UNIX -e 'IO::Socket::UNIX->new(Local => shift, Listen => 1)' $s; done; chmod 777 open.sock")
+                .requireSuccess();
+        try (ScriptJob job = new ScriptJob(lab, PAUSE)) {
+            String answer = job.explain("n2").text();
+
+            assertTrue(answer.contains("cannot connect to sockets in scratch directories: /tmp/open.sock;"), answer);
+            job.finish().requireSuccess();
+        } finally {
+            lab.exec("n1", "rm", "/tmp/open.sock", "/tmp/closed.sock").requireSuccess();
+        }
+    }
+
+    @Test
     void removalThatTheFirstHomeForbidsIsReported() throws IOException {
         lab.exec("n1", "sh", "-c", "seq 2 >/tmp/of-root").requireSuccess();
         try (ScriptJob job = new ScriptJob(lab, PAUSE + "rm -f /tmp/of-root")) {

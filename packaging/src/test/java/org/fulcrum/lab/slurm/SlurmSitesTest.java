@@ -12,6 +12,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves and stores jobs under the settings of real sites. */
 class SlurmSitesTest extends SlurmSite {
@@ -42,8 +44,9 @@ class SlurmSitesTest extends SlurmSite {
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    @Test
-    void epilogRemovesTheTemporaryDirectoryOnBothNodes() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void epilogRemovesTheTemporaryDirectoryOnBothNodes(boolean endsAtOnce) throws IOException {
         String temporary = "/tmp/job.$SLURM_JOB_ID";
         try (Closeable _ = configure(
                         "Prolog=" + script("prolog", "install -d -o $SLURM_JOB_UID -m 700 " + temporary),
@@ -54,9 +57,18 @@ class SlurmSitesTest extends SlurmSite {
                                         lab.stateDirectory() + "/bin/fulcrum-slurm leaving && exit 0\nrm -rf "
                                                 + temporary));
                 BatchJob job = new BatchJob(
-                        lab, "", "echo kept >$TMPDIR/data; " + PAUSE + "cat $TMPDIR/data; srun hostname")) {
-            job.migrate("n2").requireSuccess();
-            job.resume();
+                        lab,
+                        "",
+                        "echo kept >$TMPDIR/data; " + PAUSE + "cat $TMPDIR/data; " + (endsAtOnce ? "" : "srun ")
+                                + "hostname")) {
+            if (endsAtOnce) {
+                run("fulcrum hibernate " + job.name() + "; scontrol update JobId=" + job.id() + " ExcNodeList=n[1,3]");
+                job.resume();
+                run("scontrol release " + job.id());
+            } else {
+                job.migrate("n2").requireSuccess();
+                job.resume();
+            }
             job.awaitFields("COMPLETED", "State");
             assertEquals("kept\nn2", job.text("out"));
             assertContains("the job has continued on n2", job.text("err"));

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job;
 
 import java.io.IOException;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.platform.CapturedProcess;
 
@@ -39,6 +40,11 @@ public interface JobParticipant {
     /** Returns whether the participant creates a local file at each home of the job. */
     default boolean provides(String path) {
         return false;
+    }
+
+    /** Returns a test for the scratch directories that the participant has created for other jobs. */
+    default Predicate<String> directoriesOfOtherJobs() {
+        return _ -> false;
     }
 
     /** Prepares the process from which the keeper and all processes of the new copy descend. */

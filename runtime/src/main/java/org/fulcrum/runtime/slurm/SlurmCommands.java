@@ -55,6 +55,14 @@ final class SlurmCommands {
                 .orElseThrow(() -> new SlurmException("sbatch has printed no job id: " + output));
     }
 
+    /** Returns the last line of a failed command, except for the advice that scontrol adds to a refused reservation. */
+    static String causeIn(String output) {
+        return output.lines()
+                .filter(line -> !line.matches("(Note, unless|If no partition) .*"))
+                .reduce((_, last) -> last)
+                .orElse("");
+    }
+
     static String run(List<String> words) throws IOException {
         return run(words.toArray(String[]::new));
     }
@@ -70,7 +78,7 @@ final class SlurmCommands {
                 result.map(ended -> ended.output().replaceFirst("\\s+\\z", "")).orElse("timed out");
         if (result.isEmpty() || result.get().status() != 0) {
             throw new SlurmException("`" + Stream.of(words).limit(3).collect(Collectors.joining(" ")) + "` has failed: "
-                    + output.substring(output.lastIndexOf('\n') + 1));
+                    + causeIn(output));
         }
         return output;
     }

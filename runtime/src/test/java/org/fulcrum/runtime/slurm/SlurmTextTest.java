@@ -233,4 +233,15 @@ class SlurmTextTest {
                         .map(Duration::toSeconds)
                         .orElse(-1L));
     }
+
+    @Test
+    void causeOfARefusedReservationIsNotTheAdviceAfterIt() {
+        String cause = "Error creating the reservation: Requested nodes are busy";
+        String advice = """
+Note, unless nodes are directly requested a reservation must exist in a single partition.
+If no partition is requested the default partition is assumed.""";
+
+        assertEquals(cause, SlurmCommands.causeIn(cause + "\n" + advice));
+        assertEquals(cause, SlurmCommands.causeIn(advice + "\n" + cause));
+    }
 }

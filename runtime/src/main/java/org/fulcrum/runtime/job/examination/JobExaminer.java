@@ -79,7 +79,8 @@ public final class JobExaminer implements AutoCloseable {
             throw e;
         }
         sources = new FileSources(agent, node.hashes(), target, participant::provides);
-        scratch = new JobScratch(job, ownMountsPid != 0, agent, node.neighbours());
+        scratch =
+                new JobScratch(job, ownMountsPid != 0, agent, node.neighbours(), participant.directoriesOfOtherJobs());
     }
 
     /** Returns an agent of root. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFindings;
@@ -31,9 +32,16 @@ final class JobScratch {
     private final Job job;
     private final boolean hasOwnDirectories;
     private final UserAgent agent;
+    private final Predicate<String> isOfOtherJob;
     private @Nullable ScratchClaims claims;
 
-    JobScratch(Job job, boolean hasOwnDirectories, UserAgent agent, Supplier<List<ScratchClaims.Claimant>> neighbours) {
+    JobScratch(
+            Job job,
+            boolean hasOwnDirectories,
+            UserAgent agent,
+            Supplier<List<ScratchClaims.Claimant>> neighbours,
+            Predicate<String> isOfOtherJob) {
+        this.isOfOtherJob = isOfOtherJob;
         this.hasOwnDirectories = hasOwnDirectories;
         this.neighbours = neighbours;
         this.job = job;
@@ -53,6 +61,14 @@ final class JobScratch {
                     0,
                     "these files are older than the job or closed to its user, and stay behind: "
                             + JobFindings.some(listing.leftBehind()) + "; `touch` a file of the user to take it along");
+        }
+        if (!listing.services().isEmpty()) {
+            findings.warn(
+                    Obstacle.SCRATCH,
+                    0,
+                    "a moved job cannot connect to sockets in scratch directories: "
+                            + JobFindings.some(listing.services())
+                            + "; if it needs them, let their servers listen in /run");
         }
         for (String directory : listing.unreadable()) {
             if (claims(inventory).job().names().reaches(directory)
@@ -85,7 +101,9 @@ final class JobScratch {
      */
     private ScratchClaims claims(JobInventory inventory) {
         if (claims == null) {
-            claims = hasOwnDirectories || inventory.scope().isFrozen() ? ScratchClaims.none() : search(inventory);
+            claims = hasOwnDirectories
+                    ? ScratchClaims.none()
+                    : (inventory.scope().isFrozen() ? ScratchClaims.none() : search(inventory)).with(isOfOtherJob);
         }
         return claims;
     }

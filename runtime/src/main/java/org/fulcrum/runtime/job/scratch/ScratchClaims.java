@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job.scratch;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -10,8 +11,9 @@ import java.util.stream.Stream;
  * file, but a job that uses a file knows its path.
  *
  * @param neighbours the other jobs of the user that run on the node, or have left it
+ * @param isOfOtherJob knows the directories that a batch system has created for other jobs, which need not run
  */
-public record ScratchClaims(Claimant job, List<Claimant> neighbours) {
+public record ScratchClaims(Claimant job, List<Claimant> neighbours, Predicate<String> isOfOtherJob) {
     /** Start times are rounded down to 10 ms. */
     private static final long START_PRECISION_MILLIS = 15;
 
@@ -27,19 +29,30 @@ public record ScratchClaims(Claimant job, List<Claimant> neighbours) {
     /** A job with the paths that it names. */
     public record Claimant(String id, long startedMillis, boolean runsHere, PathNames names) {}
 
+    /** Creates the claims on a node without a batch system. */
+    public ScratchClaims(Claimant job, List<Claimant> neighbours) {
+        this(job, neighbours, _ -> false);
+    }
+
+    /** Returns these claims, with the directories of a batch system. */
+    public ScratchClaims with(Predicate<String> ofOtherJobs) {
+        return new ScratchClaims(job, neighbours, ofOtherJobs);
+    }
+
     /** Returns the claims for directories that only one job sees. */
     public static ScratchClaims none() {
         return new ScratchClaims(new Claimant("", 0, true, new PathNames()), List.of());
     }
 
-    /** Returns whether an entry stays behind, because only one other job names it. */
+    /** Returns whether an entry stays behind, because it belongs to one other job. */
     public boolean isOfNeighbour(String path) {
         return !job.names.reaches(path)
-                && neighbours.stream()
-                                .filter(other -> other.names.reaches(path))
-                                .limit(2)
-                                .count()
-                        == 1;
+                && (isOfOtherJob.test(path)
+                        || neighbours.stream()
+                                        .filter(other -> other.names.reaches(path))
+                                        .limit(2)
+                                        .count()
+                                == 1);
     }
 
     /** Returns a running job that may exchange data with the job through a file. Copies would separate the two jobs. */

@@ -38,6 +38,9 @@ public final class ScratchListing {
     /** Max total size of the older files that move only because the job names their directory or a pattern. */
     private static final long MAX_LIKELY_BYTES = 1L << 30;
 
+    /** The clients of these servers do not need the socket files. */
+    private static final String WITH_ABSTRACT_SOCKETS = "/tmp/\\.(X11|ICE)-unix";
+
     private final UserAgent agent;
     private final long sinceNanos;
     private final Supplier<ScratchClaims> claims;
@@ -47,6 +50,7 @@ public final class ScratchListing {
     private final Map<String, String> pathsByKey = new HashMap<>();
     private final List<String> leftBehind = new ArrayList<>();
     private final List<String> unreadable = new ArrayList<>();
+    private final List<String> services = new ArrayList<>();
     private final Set<String> skipped = new HashSet<>();
     private int visited;
     private long likelyBytes;
@@ -189,6 +193,10 @@ public final class ScratchListing {
             ScratchEntry entry = entryOf(agent, path, place, status);
             String first = pathsByKey.putIfAbsent(status.key(), path);
             entries.add(first == null || status.type() == S_IFLNK ? entry : entry.withTarget(first));
+        } else if (status.type() == S_IFSOCK && !agent.owns(status)) {
+            if (!FileCalls.parent(path).matches(WITH_ABSTRACT_SOCKETS) && agent.call(Nr.ACCESS, place, W_OK) == 0) {
+                services.add(path);
+            }
         } else if (need != Need.NONE || agent.owns(status) && (status.type() == S_IFREG || status.type() == S_IFLNK)) {
             leftBehind.add(path);
         }
@@ -216,6 +224,11 @@ public final class ScratchListing {
     /** Returns the files that stay behind, although no other job claims them and the job might use them. */
     public List<String> leftBehind() {
         return leftBehind;
+    }
+
+    /** Returns the sockets of other users to which the job may connect. */
+    public List<String> services() {
+        return services;
     }
 
     /** Returns the listed directories whose entries are missing, because the user may not search them. */

@@ -382,6 +382,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     @Override
     public void arrived(Job job) {
         registry.arrived(job);
+        slurm.arrived(job);
     }
 
     @Override

@@ -125,8 +125,13 @@ public final class NodeReboots implements AutoCloseable {
                 store.get().map(last -> last.startedMillis() + 1).orElse(0L));
         RebootPlan plan = store.merge(RebootPlan.of(order, self, caller.name(), startedMillis));
         host.reset();
-        String unusedStop = requests.copy(plan, requests.nodes());
+        String stop = requests.copy(plan, requests.nodes());
+        boolean isLatest = store.merge(plan.stopped(stop)).isSameAs(plan) && stop.isEmpty();
         lead(plan);
+        if (!isLatest) {
+            throw new OperatorException(
+                    "not-now", "another rolling reboot was ordered at the same time; see `fulcrum reboot --status`");
+        }
         return statusOf(plan, "");
     }
 

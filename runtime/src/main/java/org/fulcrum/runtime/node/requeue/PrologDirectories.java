@@ -8,6 +8,9 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 
@@ -26,6 +29,17 @@ record PrologDirectories(Map<Path, Path> twins) {
         Map<Path, Path> twins = new LinkedHashMap<>();
         privateDirectories.forEach((shared, own) -> add(Path.of(shared), Path.of(own), 1, twins));
         return new PrologDirectories(twins);
+    }
+
+    /** Returns a test for the paths that differ from a job's TMPDIR only in the job's id. */
+    static Predicate<String> ofOtherJobs(String temporary, String slurmId) {
+        Matcher id = Pattern.compile("(.*\\D)" + Pattern.quote(slurmId) + "(?!\\d)([^/]*).*")
+                .matcher(temporary);
+        return id.matches()
+                ? Pattern.compile(Pattern.quote(id.group(1)) + "(?!" + Pattern.quote(slurmId) + "(?!\\d))\\d+"
+                                + Pattern.quote(id.group(2)))
+                        .asMatchPredicate()
+                : _ -> false;
     }
 
     private static void add(Path ofNode, Path ofJob, int depth, Map<Path, Path> twins) {

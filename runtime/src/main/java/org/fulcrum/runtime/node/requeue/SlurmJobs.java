@@ -109,6 +109,13 @@ public final class SlurmJobs implements AutoCloseable {
         return job.isOfSlurm() ? new SlurmParticipant(context.self(), job) : JobParticipant.NONE;
     }
 
+    /** Must precede the start of a job at its new home. */
+    public void arrived(Job job) {
+        if (job.isOfSlurm()) {
+            tenants.arrived(job);
+        }
+    }
+
     /** Returns what moves a job: the handover for a job of Slurm, and the engine for all others. */
     public JobTransport transportOf(Job job) {
         return job.isOfSlurm() ? requeues : context.moves();

@@ -11,10 +11,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
 import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.platform.CapturedProcess;
@@ -67,6 +69,12 @@ final class SlurmParticipant implements JobParticipant {
     @Override
     public boolean provides(String path) {
         return path.matches(".*/job0*" + job.slurmId() + "/slurm_script");
+    }
+
+    @Override
+    public Predicate<String> directoriesOfOtherJobs() {
+        return PrologDirectories.ofOtherJobs(
+                ProcFs.environment(job.firstPid()).getOrDefault("TMPDIR", ""), job.slurmId());
     }
 
     /**

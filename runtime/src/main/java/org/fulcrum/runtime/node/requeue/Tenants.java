@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.MoveCause;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks after the Slurm jobs of this node that have moved here, or that have a total time. Other jobs cost no question
- * to the controller. Used by one thread.
+ * to the controller. One thread calls {@link #update}.
  */
 final class Tenants {
     private static final Logger LOG = LoggerFactory.getLogger(Tenants.class);
@@ -39,7 +39,7 @@ final class Tenants {
     private final Requeue.Context context;
     private final Predicate<String> isInHandover;
     private final Function<BatchProxy, TotalTime> totalTimes;
-    private final Map<Job, Tenant> tenants = new HashMap<>();
+    private final Map<Job, Tenant> tenants = new ConcurrentHashMap<>();
 
     private static final class Tenant {
         private final long sinceMillis = System.currentTimeMillis();
@@ -58,12 +58,21 @@ final class Tenants {
         this.totalTimes = totalTimes;
     }
 
+    /** Notes a job that is still frozen. It may end, and its Epilog may run, before the next update. */
+    void arrived(Job job) {
+        if (!context.jobs().privateDirectories(job).isEmpty()) {
+            add(job);
+        }
+    }
+
+    private void add(Job job) {
+        tenants.computeIfAbsent(
+                job, _ -> new Tenant(PrologDirectories.of(context.jobs().privateDirectories(job))));
+    }
+
     /** Does what is due. */
     void update() {
-        context.jobs().runningJobs().stream()
-                .filter(Job::isOfSlurm)
-                .forEach(job -> tenants.computeIfAbsent(
-                        job, _ -> new Tenant(PrologDirectories.of(context.jobs().privateDirectories(job)))));
+        context.jobs().runningJobs().stream().filter(Job::isOfSlurm).forEach(this::add);
         long now = System.currentTimeMillis();
         tenants.entrySet().removeIf(entry -> {
             try {
