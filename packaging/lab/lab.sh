@@ -269,6 +269,7 @@ main() {
     desk) desk "$@" ;;
     off) locked switch_off "$@" ;;
     on) locked switch_on "$@" ;;
+    shut-down) locked shut_down "$@" ;;
     serve-reboots) serve_reboots ;;
     status) status "$@" ;;
     down) locked sweep ;;

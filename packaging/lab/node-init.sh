@@ -50,6 +50,7 @@ fi </dev/null
 # shellcheck disable=SC2086
 setsid ${FULCRUM_LAB_NODE_COMMAND:-"${state%/*}/bin/fulcrum" node} --config "$state/node.properties" \
   >"$state/runtime.log" 2>&1 </dev/null &
+echo $! >"$state/runtime.pid"
 status=0
 wait $! || status=$?
 echo "$status" >"$state/runtime.exit"

@@ -66,18 +66,29 @@ switch_on() { # NODE
   say "$node is on"
 }
 
-# Creates lab-reboot, with which root on a node cuts that node's power and boots it. Slurm's controller saves its state
-# first, because after a crash it would start jobs again that have ended in its last seconds.
+# Slurm's controller saves its state first. After a crash, it would start jobs again that have ended in its last seconds.
+shut_down() { # NODE
+  # shellcheck disable=SC2016
+  "$here/lab.sh" --name "$lab" exec "$1" sh -c \
+    'pid=$(cat /tmp/slurmctld.pid) && kill "$pid" && while kill -0 "$pid"; do sleep 0.1; done' 2>/dev/null 9>&- || true
+  switch_off "$1"
+}
+
+# Creates lab-reboot, with which root on a node cuts that node's power and boots it. Like a real reboot,
+# lab-shutdown stops the runtime first.
 start_power_switch() {
   mkfifo -m 600 "$state/reboots"
   cat >"$state/bin/lab-reboot" <<TEXT
 #!/bin/sh
-if pid=\$(cat /tmp/slurmctld.pid 2>/dev/null) && kill "\$pid"; then
-  while kill -0 "\$pid" 2>/dev/null; do sleep 0.1; done
-fi
 hostname >"$state/reboots"
 TEXT
-  chmod +x "$state/bin/lab-reboot"
+  cat >"$state/bin/lab-shutdown" <<TEXT
+#!/bin/sh
+pid=\$(cat "$state/\$(hostname)/runtime.pid")
+kill "\$pid" && while kill -0 "\$pid" 2>/dev/null; do sleep 0.1; done
+exec "$state/bin/lab-reboot"
+TEXT
+  chmod +x "$state/bin/lab-reboot" "$state/bin/lab-shutdown"
   setsid "$here/lab.sh" --name "$lab" serve-reboots </dev/null >>"$state/lab.log" 2>&1 9>&- &
   remember "$state/power-switch" $!
   disown
@@ -94,7 +105,7 @@ serve_reboots() {
   local node
   exec 8<>"$state/reboots"
   while read -r node <&8; do
-    { "$here/lab.sh" --name "$lab" off "$node" && sleep "$(cat "$state/reboot-seconds" 2>/dev/null || echo 0)" &&
+    { "$here/lab.sh" --name "$lab" shut-down "$node" && sleep "$(cat "$state/reboot-seconds" 2>/dev/null || echo 0)" &&
       "$here/lab.sh" --name "$lab" on "$node"; } 8>&- &
   done
 }

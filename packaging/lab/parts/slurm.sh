@@ -58,7 +58,7 @@ ReturnToService=2
 JobSubmitPlugins=lua
 JobFileAppend=1
 Prolog=$state/bin/fulcrum-slurm
-RebootProgram=$state/bin/lab-reboot
+RebootProgram=$state/bin/lab-shutdown
 NodeName=n[1-${last#n}] $(LD_LIBRARY_PATH=$libraries/slurm-wlm "$root/bin/slurmd" -C | grep -o 'CPUs=.*ThreadsPerCore=[0-9]*') RealMemory=4000
 PartitionName=all Nodes=ALL Default=YES
 TEXT

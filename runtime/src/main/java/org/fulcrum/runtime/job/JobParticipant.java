@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job;
 
 import java.io.IOException;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.platform.CapturedProcess;
@@ -17,6 +18,11 @@ public interface JobParticipant {
     /** Returns whether the participant reports the job's end to its caller, so that the job needs no stub. */
     default boolean standsInForJob() {
         return false;
+    }
+
+    /** Returns the participant's processes that have the job's output open, but write nothing once the job has left. */
+    default Set<Integer> standIns() {
+        return Set.of();
     }
 
     /** Returns whether the job gets the limits of its control groups again at its new home. */

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.job;
 
 import java.util.List;
+import java.util.Set;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.platform.JobUser;
 
@@ -11,6 +12,7 @@ import org.fulcrum.runtime.platform.JobUser;
  * @param mountModel a process with the mounts and the root directory that a job may have
  * @param outputName name of the file that receives the output after {@code --nohup}
  * @param relayPrefix start of the ids of new relays
+ * @param standIns see {@link JobParticipant#standIns}
  * @param isFrozen whether all processes are frozen, so that a state may be taken out and put back
  */
 public record JobScope(
@@ -22,7 +24,7 @@ public record JobScope(
         boolean nohup,
         String outputName,
         String relayPrefix,
-
+        Set<Integer> standIns,
         boolean isFrozen) {
     /** Returns whether a path is in a scratch directory. */
     public boolean isScratch(String path) {

@@ -56,7 +56,7 @@ public record FileWatcher(@Numbered(1) List<Watch> watches) implements Holding {
                 throw new Unmovable(Obstacle.DESCRIPTOR, "reports reads, and would report those of the move");
             }
             UsedFile watched = job.files().of(pid, open(fields, pid, job));
-            if (job.outsiders().writes(watched.fd())) {
+            if (!job.outsiders().writers(watched.fd()).isEmpty()) {
                 throw new Unmovable(
                         Obstacle.DESCRIPTOR, "watches " + watched.path() + ", which a process outside the job writes");
             }

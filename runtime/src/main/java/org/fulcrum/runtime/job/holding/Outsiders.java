@@ -78,8 +78,12 @@ public final class Outsiders {
         return named(description.first().link()).stream().anyMatch(description.first()::sharesFileWith);
     }
 
-    boolean writes(int fd) {
-        return holding(fd).stream().anyMatch(holder -> FileCalls.isOpenForWriting(holder.path()));
+    /** Returns the outsiders that have the file of a descriptor of the runtime open for writing. */
+    Set<Integer> writers(int fd) {
+        return holding(fd).stream()
+                .filter(holder -> FileCalls.isOpenForWriting(holder.path()))
+                .map(Holder::pid)
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether an outsider also has a shared mapping of a file, and one of the two mappings is writable. */

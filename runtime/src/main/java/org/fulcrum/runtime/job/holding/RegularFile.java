@@ -33,9 +33,10 @@ public record RegularFile(
     static Holding read(Description file, HoldingReader job) throws Unmovable {
         boolean isLocked = FileLock.read(file, job) || FuseLocks.read(file, job);
         boolean appends = (file.flags() & O_APPEND) != 0;
-        boolean hasOtherWriter = job.outsiders().writes(file.fd());
+        Set<Integer> otherWriters = job.outsiders().writers(file.fd());
+        // NFS loses bytes that two nodes append.
         boolean conflicts = appends
-                ? hasOtherWriter && FileCalls.isOnNfs(file.fd()) // NFS loses bytes that two nodes append
+                ? !job.scope().standIns().containsAll(otherWriters) && FileCalls.isOnNfs(file.fd())
                 : file.status().type() == S_IFREG && job.outsiders().shares(file);
         if (conflicts && !(job.scope().nohup() && file.isStandardStream() && !file.writes())) {
             throw Unmovable.shared();
@@ -56,7 +57,7 @@ public record RegularFile(
         boolean outsidersMatter = isLocked || used.isDeleted() && file.writes();
         used.note(
                 Use.OUTSIDER,
-                hasOtherWriter
+                !otherWriters.isEmpty()
                         || outsidersMatter
                                 && !job.outsiders().holding(file.fd()).isEmpty());
         long offset = file.first().info("pos", 10);

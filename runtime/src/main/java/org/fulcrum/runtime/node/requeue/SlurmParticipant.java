@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
@@ -44,6 +47,14 @@ final class SlurmParticipant implements JobParticipant {
     @Override
     public boolean standsInForJob() {
         return true;
+    }
+
+    /** The proxy and its parent, which is slurmstepd. */
+    @Override
+    public Set<Integer> standIns() {
+        return BatchProxy.find(self, job.slurmId(), job.uid()).stream()
+                .flatMap(proxy -> Stream.concat(Stream.of(proxy.pid()), ProcFs.parent(proxy.pid()).stream()))
+                .collect(Collectors.toSet());
     }
 
     @Override
