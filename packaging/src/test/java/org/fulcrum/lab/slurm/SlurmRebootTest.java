@@ -71,7 +71,7 @@ class SlurmRebootTest extends SlurmSite {
             IntStream.range(0, NODES.size()).forEach(i -> assertNotEquals(before.get(i), after.get(i)));
             assertNotEquals("", run("squeue -h -t PD"));
             queue.finishAndCheck(Set.of());
-            assertTrue(queue.handovers() >= 8, () -> queue.handovers() + " handovers");
+            assertTrue(queue.handovers() >= NODES.size(), () -> queue.handovers() + " handovers");
             assertEquals("", run("fulcrum events | grep -i 'dead\\|died\\|lost' || true"));
         }
     }
