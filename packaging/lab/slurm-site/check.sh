@@ -30,8 +30,10 @@ await 'grep begins out && fulcrum jobs | grep running'
 submit -J rival -o /dev/null --wrap 'touch rival' >/dev/null
 await 'squeue -h -n rival -o %r | grep QOSMaxJobs'
 
-shown fulcrum migrate --job "slurm/$job" n2
-require 'RUNNING n2'
+for node in n2 n1 n2; do
+  shown fulcrum migrate --job "slurm/$job" "$node"
+  require "RUNNING $node"
+done
 scontrol hold name=rival
 shown fulcrum hibernate "slurm/$job"
 require 'PENDING '

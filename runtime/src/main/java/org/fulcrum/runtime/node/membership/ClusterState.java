@@ -47,6 +47,7 @@ public final class ClusterState {
     private final Map<String, Long> leftIncarnations = new ConcurrentHashMap<>();
     private volatile boolean changed;
     private volatile long minIncarnation;
+    private volatile boolean hasDeparted;
 
     /**
      * Creates an empty state.
@@ -174,6 +175,11 @@ public final class ClusterState {
         return minIncarnation;
     }
 
+    /** After its farewell, a member must not contradict the news of its departure. It would count as dead then. */
+    void setDeparted(boolean isDeparted) {
+        hasDeparted = isDeparted;
+    }
+
     /** Lets the next news of this member count as later than all news with this incarnation. */
     void exceedIncarnation(long known) {
         minIncarnation = Math.min(GossipEntry.MAX_INCARNATION, known + 1);
@@ -211,6 +217,7 @@ public final class ClusterState {
                         e.silentMillis() / 1000);
                 onMemberRemoved.accept(e.name());
             }
+            case MemberTable.Effect.HigherIncarnationNeeded _ when hasDeparted -> {}
             case MemberTable.Effect.HigherIncarnationNeeded e -> {
                 LOG.info(
                         LogEvent.MEMBER_RESTARTED,

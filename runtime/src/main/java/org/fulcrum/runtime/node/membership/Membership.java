@@ -268,6 +268,7 @@ public final class Membership implements AutoCloseable {
             heartbeat.join().setSilent(true);
             sendFarewell();
         } else {
+            clusterState.setDeparted(false);
             clusterState.exceedIncarnation(lastIncarnation());
             heartbeat.join().setSilent(false);
             reportUrgently();
@@ -279,6 +280,7 @@ public final class Membership implements AutoCloseable {
     }
 
     private void sendFarewell() {
+        clusterState.setDeparted(true);
         controlPlane.sendReport(new ControlMessage.Farewell(name, lastIncarnation()), Set.of(), true);
     }
 

@@ -109,6 +109,14 @@ class ClusterStateTest {
     }
 
     @Test
+    void memberThatHasLeftDoesNotContradictItsFarewell() {
+        clusterState.updateOwnReport(new ObserverReport("n1", "a", 400).report(1));
+        clusterState.setDeparted(true);
+        clusterState.receiveGossip(List.of(GossipEntry.farewell("n1", 400)));
+        assertEquals(0, clusterState.minIncarnation());
+    }
+
+    @Test
     void gossipWindowContainsNoLists() {
         clusterState.receiveNews(report(1, 1, 0.5));
         assertEquals(
