@@ -59,7 +59,7 @@ class UpgradeTest {
                             node,
                             "sed",
                             "-i",
-                            "/^checkpoint/d",
+                            "/^checkpoint\\|^reboot/d",
                             stop(node).configFile().toString())
                     .requireSuccess();
         }
