@@ -14,12 +14,15 @@ require_room_for_slurm() {
 
 # Prints cgroup.conf. With cgroup v2, slurmd would ask systemd for its groups, but the nodes have no systemd.
 prepare_slurm_groups() {
-  local root=/sys/fs/cgroup
+  local root=/sys/fs/cgroup group
   printf '%s\n' ConstrainCores=yes ConstrainRAMSpace=yes
   if [ -e "$root/cgroup.controllers" ]; then
     mkdir -p "$root/system.slice"
-    echo '+cpuset +cpu +memory' | tee "$root/cgroup.subtree_control" >"$root/system.slice/cgroup.subtree_control" ||
-      die 78 '--slurm requires the controllers cpuset, cpu and memory of cgroup v2'
+    for group in "$root" "$root/system.slice"; do
+      # Slurm 22.05 overlooks the last controller of the list, so pids follows memory.
+      echo '+cpuset +cpu +memory +pids' >"$group/cgroup.subtree_control" ||
+        die 78 '--slurm requires the controllers cpuset, cpu, memory and pids of cgroup v2'
+    done
     printf '%s\n' CgroupPlugin=cgroup/v2 IgnoreSystemd=yes
   else
     echo CgroupPlugin=cgroup/v1
@@ -27,12 +30,13 @@ prepare_slurm_groups() {
 }
 
 prepare_slurm() {
-  local root libraries directory=$state/slurm last
+  local root libraries directory=$state/slurm last memory_mib
   one_lab_at_a_time require_room_for_slurm
   root=$("$here/slurm-root.sh" 2>>"$state/lab.log") || die 1 "cannot get Slurm: $(tail -n 1 "$state/lab.log")"
   libraries=$root/usr/lib/x86_64-linux-gnu
   last=$(node_names | tail -n 1)
   echo "$last" >"$directory/controller"
+  memory_mib=$(awk '/^MemTotal/ { print ($2 < 4096000 ? int($2 / 1024) : 4000) }' /proc/meminfo)
   (umask 077 && head -c 128 /dev/urandom >"$directory/munge.key")
   prepare_slurm_groups >"$directory/cgroup.conf"
   mkdir "$directory/spool"
@@ -59,7 +63,7 @@ JobSubmitPlugins=lua
 JobFileAppend=1
 Prolog=$state/bin/fulcrum-slurm
 RebootProgram=$state/bin/lab-shutdown
-NodeName=n[1-${last#n}] $(LD_LIBRARY_PATH=$libraries/slurm-wlm "$root/bin/slurmd" -C | grep -o 'CPUs=.*ThreadsPerCore=[0-9]*') RealMemory=4000
+NodeName=n[1-${last#n}] $(LD_LIBRARY_PATH=$libraries/slurm-wlm "$root/bin/slurmd" -C | grep -o 'CPUs=.*ThreadsPerCore=[0-9]*') RealMemory=$memory_mib
 PartitionName=all Nodes=ALL Default=YES
 TEXT
   cat >"$directory/environment" <<TEXT

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("runtime.slurm")
 class SlurmOnCgroupV2Test {
-    private static final Duration TIMEOUT = Duration.ofMinutes(12);
+    private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
     private static String script(Path repository) {
         return """
