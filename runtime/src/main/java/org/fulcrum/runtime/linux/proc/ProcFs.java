@@ -359,4 +359,10 @@ public final class ProcFs {
                 .sorted(Comparator.comparingInt(pid -> depths.getOrDefault(pid, 0)))
                 .toList();
     }
+
+    /** Identifies this boot of the machine or of the container. */
+    public static String currentBoot() {
+        return KernelFiles.read(Path.of("/proc/sys/kernel/random/boot_id")).strip() + "/"
+                + startTime(1).orElse(0L);
+    }
 }

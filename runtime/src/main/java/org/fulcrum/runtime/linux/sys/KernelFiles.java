@@ -6,7 +6,6 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 
 /**
  * Reads the kernel's small files, such as those in /proc. A missing file gives an empty text, and a long file is
@@ -56,11 +55,5 @@ public final class KernelFiles {
         }
         Descriptors.close(fd);
         return buffer.get(PATH_BYTES, length);
-    }
-
-    /** Identifies this boot of the machine or of the container. */
-    public static String currentBoot() {
-        return read(Path.of("/proc/sys/kernel/random/boot_id")).strip() + "/"
-                + ProcFs.startTime(1).orElse(0L);
     }
 }

@@ -19,7 +19,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.JobStore;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.config.LiveConfig;
@@ -79,8 +79,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
         self = parts.membership.name();
         site = new SiteJobs(parts.membership);
         events = new JobEvents(parts.archive::jobChanged);
-        registry = new JobRegistry(
-                config.current().stateDirectory(), parts.moves, KernelFiles.currentBoot(), events::lost);
+        registry = new JobRegistry(config.current().stateDirectory(), parts.moves, ProcFs.currentBoot(), events::lost);
         slurm = new SlurmJobs(
                 self,
                 parts.moves,

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.config.NodeConfig;
@@ -44,7 +44,7 @@ final class RebootHost {
     private final Supplier<NodeConfig> config;
     private final NodeDrain drain;
     private final SlurmWatch slurm;
-    private final String boot = KernelFiles.currentBoot();
+    private final String boot = ProcFs.currentBoot();
     private final Recent<List<SlurmJob>> slurmJobs;
     private volatile boolean isRestarting;
     private volatile String failure = "";
