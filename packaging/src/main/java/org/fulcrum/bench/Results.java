@@ -25,7 +25,7 @@ final class Results {
                 + "|---|---:|---:|---:|---:|---:|---|\n"
                 + measurements.stream().map(Results::row).collect(Collectors.joining())
                 + "\nAll values are medians. The quartiles belong to the ratio, or to the value if there is no"
-                + " baseline. Value and baseline are measured alternately, on the same two nodes.\n"
+                + " baseline. Value and baseline are measured in the same run.\n"
                 + conditions.describe() + "\n";
     }
 

@@ -279,7 +279,8 @@ public final class Lab implements AutoCloseable {
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
+                // Process.destroyForcibly would also close the streams, and hide the output.
+                process.toHandle().destroyForcibly();
             }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();

@@ -47,7 +47,7 @@ class SlurmRebootTest extends SlurmSite {
             value = {
                 "200 | fulcrum reboot 'n[1-4]' --hibernate",
                 "60 | fulcrum reboot 'n[1-4]'",
-                "60 | scontrol reboot ASAP nextstate=resume n[1-4]"
+                "200 | scontrol reboot ASAP nextstate=resume n[1-4]"
             })
     void eachJobRunsOnce(int count, String command) throws IOException {
         try (BusyQueue queue = new BusyQueue(lab, count)) {

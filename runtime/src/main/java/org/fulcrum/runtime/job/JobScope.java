@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.platform.JobUser;
 
@@ -12,7 +13,7 @@ import org.fulcrum.runtime.platform.JobUser;
  * @param mountModel a process with the mounts and the root directory that a job may have
  * @param outputName name of the file that receives the output after {@code --nohup}
  * @param relayPrefix start of the ids of new relays
- * @param standIns see {@link JobParticipant#standIns}
+ * @param standIns searches for the {@link JobParticipant#standIns}
  * @param isFrozen whether all processes are frozen, so that a state may be taken out and put back
  */
 public record JobScope(
@@ -24,7 +25,7 @@ public record JobScope(
         boolean nohup,
         String outputName,
         String relayPrefix,
-        Set<Integer> standIns,
+        Supplier<Set<Integer>> standIns,
         boolean isFrozen) {
     /** Returns whether a path is in a scratch directory. */
     public boolean isScratch(String path) {

@@ -52,7 +52,7 @@ public record BatchProxy(int pid, JobGroups job) {
      */
     public boolean hasOwnMounts(int nodePid) {
         try {
-            return isSame("ns/user", nodePid) && !isSame("ns/mnt", nodePid);
+            return ProcFs.isSameFile("ns/user", pid, nodePid) && !ProcFs.isSameFile("ns/mnt", pid, nodePid);
         } catch (IOException ended) {
             return false;
         }
@@ -68,10 +68,6 @@ public record BatchProxy(int pid, JobGroups job) {
         } catch (IOException ended) {
             return false;
         }
-    }
-
-    private boolean isSame(String link, int otherPid) throws IOException {
-        return Files.isSameFile(Path.of("/proc/" + pid, link), Path.of("/proc/" + otherPid, link));
     }
 
     /** Returns a variable that Slurm has given the job, or the empty text. */

@@ -45,7 +45,7 @@ public record SlurmJob(
     public record Owner(int uid, int gid, String account, String qos) {}
 
     /**
-     * What the job has or needs.
+     * The resources that the job has or needs.
      *
      * @param hasDevices whether the job has generic resources, such as GPUs
      * @param constraint an expression of features

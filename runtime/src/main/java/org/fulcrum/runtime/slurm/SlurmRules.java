@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a site lets Fulcrum do beside Slurm.
+ * The site's permissions for Fulcrum beside Slurm.
  *
  * @param followsReboots {@code slurm.follow=reboot}: empty the node when Slurm is about to reboot it or power it down
  * @param followsDrains {@code slurm.follow=drain}: empty the node when Slurm has drained it

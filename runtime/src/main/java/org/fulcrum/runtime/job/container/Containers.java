@@ -41,8 +41,8 @@ public final class Containers {
         try {
             if (container == null
                     && kinship.isAlive()
-                    && !MemberChecks.isSame("ns/user", pid, scope.model())
-                    && !MemberChecks.isSame("ns/mnt", pid, scope.mountModel())) {
+                    && !ProcFs.isSameFile("ns/user", pid, scope.model())
+                    && !ProcFs.isSameFile("ns/mnt", pid, scope.mountModel())) {
                 container = examine(pid);
                 all.add(container);
             }
@@ -64,10 +64,10 @@ public final class Containers {
     private Found examine(int pid) throws IOException {
         require(pid != scope.firstPid(), "is the job's first process");
         require(
-                PidNamespace.innerId(pid) == 1 || MemberChecks.isSame("ns/pid", pid, scope.model()),
+                PidNamespace.innerId(pid) == 1 || ProcFs.isSameFile("ns/pid", pid, scope.model()),
                 "has entered it from outside");
         for (Found other : all) {
-            require(!MemberChecks.isSame("ns/user", pid, other.firstPid()), "its parent has ended");
+            require(!ProcFs.isSameFile("ns/user", pid, other.firstPid()), "its parent has ended");
         }
         return new Found(
                 pid,

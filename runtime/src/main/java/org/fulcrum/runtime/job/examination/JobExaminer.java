@@ -109,7 +109,7 @@ public final class JobExaminer implements AutoCloseable {
                 nohup,
                 job.outputName(),
                 job.id() + "-" + job.epoch() + "-",
-                participant.standIns(),
+                participant::standIns,
                 isFrozen);
         JobInventory inventory = JobInventory.of(members, scope, relays, root);
         List<ContainerFiles> containers = new ArrayList<>();

@@ -6,7 +6,6 @@ import static org.fulcrum.runtime.abi.FileControl.KCMP_VM;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +15,6 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
-import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.KernelText;
 import org.fulcrum.runtime.linux.proc.Privileges;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -60,19 +58,6 @@ public final class MemberChecks {
                 .toList();
     }
 
-    /** Returns whether a link in /proc/PID leads to the same file for two processes. */
-    public static boolean isSame(String link, int pid, int other) throws IOException {
-        return keyOf(link, pid).equals(keyOf(link, other));
-    }
-
-    /** Uses cached attributes, because the server of a root directory may not answer. */
-    private static String keyOf(String link, int pid) throws IOException {
-        String path = "/proc/" + pid + "/" + link;
-        return FileStatus.ofTarget(path)
-                .orElseThrow(() -> new NoSuchFileException(path))
-                .key();
-    }
-
     /** Reads a label of AppArmor, which ends with its mode, or of SELinux, in which only the type confines. */
     public static boolean isUnconfined(String label) {
         return UNCONFINED.matcher(label.replace('\0', ' ').strip()).matches();
@@ -102,7 +87,7 @@ public final class MemberChecks {
             findings.block(Obstacle.CONFINED, pid, "its rights differ from those of the job's user; wait for its end");
         }
         for (String link : LINKS) {
-            if (!isSame(link, pid, OWN_LINKS.contains(link) ? firstOfContainer : scope.model())) {
+            if (!ProcFs.isSameFile(link, pid, OWN_LINKS.contains(link) ? firstOfContainer : scope.model())) {
                 findings.block(
                         Obstacle.CONFINED,
                         pid,

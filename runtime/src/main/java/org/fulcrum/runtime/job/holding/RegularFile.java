@@ -36,7 +36,9 @@ public record RegularFile(
         Set<Integer> otherWriters = job.outsiders().writers(file.fd());
         // NFS loses bytes that two nodes append.
         boolean conflicts = appends
-                ? !job.scope().standIns().containsAll(otherWriters) && FileCalls.isOnNfs(file.fd())
+                ? !otherWriters.isEmpty()
+                        && FileCalls.isOnNfs(file.fd())
+                        && !job.scope().standIns().get().containsAll(otherWriters)
                 : file.status().type() == S_IFREG && job.outsiders().shares(file);
         if (conflicts && !(job.scope().nohup() && file.isStandardStream() && !file.writes())) {
             throw Unmovable.shared();

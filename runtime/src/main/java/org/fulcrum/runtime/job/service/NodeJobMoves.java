@@ -324,7 +324,8 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     @Override
     public Map<String, String> scratchDirectories(Job job) {
-        return started.flatMap(_ -> records.arrivalOf(job))
+        return started.filter(_ -> job.keeperPid() != 0)
+                .flatMap(_ -> records.arrivalOf(job))
                 .map(arrival -> arrival.scratchPlaces(context().home().scratchDirectories()))
                 .orElse(Map.of());
     }

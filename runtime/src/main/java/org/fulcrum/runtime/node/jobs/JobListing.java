@@ -174,9 +174,7 @@ record JobListing(
     }
 
     private List<String> scratch(Job job) {
-        return job.keeperPid() == 0
-                ? List.of()
-                : List.copyOf(moves.scratchDirectories(job).values());
+        return List.copyOf(moves.scratchDirectories(job).values());
     }
 
     private static int shellStatus(int raw) {

@@ -86,7 +86,7 @@ record JobsForSlurm(
 
     @Override
     public Map<String, String> privateDirectories(Job job) {
-        return job.keeperPid() == 0 ? Map.of() : parts.moves().scratchDirectories(job);
+        return parts.moves().scratchDirectories(job);
     }
 
     @Override
@@ -104,5 +104,10 @@ record JobsForSlurm(
                             .requests()
                             .askAboutJobs(name, new JobRequest.Preempt(slurmId), Caller.runtimeOf(self));
                 });
+    }
+
+    @Override
+    public boolean isFirstNode() {
+        return canStore() && site.isFirstStoringNode();
     }
 }

@@ -111,7 +111,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                 events,
                 this::userName,
                 slurm.stored());
-        storeWatch = new StoreWatch(stored, this::openNodes, slurm::findPreemptedJobs);
+        storeWatch = new StoreWatch(stored, this::openNodes);
         drain = new JobDrainLoop(
                 self, parts.nodeDrain, mover, parts.engine, new CallerTies(parts.moves, parts.connections), slurm);
     }

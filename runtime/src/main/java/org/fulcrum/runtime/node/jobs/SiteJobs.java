@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -149,5 +150,10 @@ public record SiteJobs(Membership membership) {
     private boolean hasRecentNews(Set<String> names) {
         return names.contains(membership.name())
                 || nodes().stream().anyMatch(row -> names.contains(row.name()) && row.ageMillis() < SILENT_MILLIS);
+    }
+
+    /** Returns whether this node does the work for stored jobs that only one node of the site must do. */
+    boolean isFirstStoringNode() {
+        return storingNodes().stream().sorted().findFirst().equals(Optional.of(membership.name()));
     }
 }

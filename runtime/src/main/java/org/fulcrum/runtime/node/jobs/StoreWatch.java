@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -45,7 +44,7 @@ public final class StoreWatch implements AutoCloseable {
     private static final int MAX_IN_FLIGHT = 8;
 
     private final StoredJobs jobs;
-    private final Runnable ofFirstNode;
+
     private final Supplier<List<JobTargets.Candidate>> openNodes;
     private final Thread thread =
             Thread.ofPlatform().daemon().name("stored jobs").unstarted(this::run);
@@ -63,9 +62,7 @@ public final class StoreWatch implements AutoCloseable {
 
     private record Retry(long dueNanos, Duration pause) {}
 
-    /** {@code ofFirstNode} is further work that only one node of the site must do. */
-    StoreWatch(StoredJobs jobs, Supplier<List<JobTargets.Candidate>> openNodes, Runnable ofFirstNode) {
-        this.ofFirstNode = ofFirstNode;
+    StoreWatch(StoredJobs jobs, Supplier<List<JobTargets.Candidate>> openNodes) {
         this.jobs = jobs;
         this.openNodes = openNodes;
     }
@@ -103,8 +100,7 @@ public final class StoreWatch implements AutoCloseable {
         while (!closed) {
             long startNanos = System.nanoTime();
             try {
-                boolean isFirst =
-                        jobs.site().storingNodes().stream().sorted().findFirst().equals(Optional.of(jobs.self()));
+                boolean isFirst = jobs.site().isFirstStoringNode();
                 if (isFirst || isWanted || startNanos - latest.atNanos >= SLOW.toNanos()) {
                     isWanted = false;
                     check(isFirst);
@@ -148,7 +144,6 @@ public final class StoreWatch implements AutoCloseable {
                             entry.user().uid()));
             stored.stream().filter(this::isDue).forEach(this::startResume);
             jobs.slurm().tend(StoredJobs.slurmJobs(stored));
-            ofFirstNode.run();
         }
         jobs.moves().storage().tidy(entries).stream().findFirst().ifPresent(this::report);
     }

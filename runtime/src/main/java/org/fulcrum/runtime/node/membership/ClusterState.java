@@ -180,6 +180,11 @@ public final class ClusterState {
         hasDeparted = isDeparted;
     }
 
+    /** Returns whether this member has sent its farewell, and must send no further news. */
+    boolean hasDeparted() {
+        return hasDeparted;
+    }
+
     /** Lets the next news of this member count as later than all news with this incarnation. */
     void exceedIncarnation(long known) {
         minIncarnation = Math.min(GossipEntry.MAX_INCARNATION, known + 1);

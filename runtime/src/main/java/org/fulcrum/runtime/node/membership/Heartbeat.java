@@ -50,7 +50,7 @@ public final class Heartbeat implements AutoCloseable {
     private final AtomicBoolean changed = new AtomicBoolean();
     private final Thread thread = Thread.ofPlatform().daemon().name("heartbeat").unstarted(this::run);
     private volatile boolean stopped;
-    private volatile boolean isSilent;
+
     private long sequence;
     private long changes;
 
@@ -89,11 +89,6 @@ public final class Heartbeat implements AutoCloseable {
         }
     }
 
-    /** Sends no further news, or sends news again. */
-    void setSilent(boolean sendsNothing) {
-        isSilent = sendsNothing;
-    }
-
     private void run() {
         long nextMeasure = System.nanoTime();
         while (!stopped) {
@@ -121,7 +116,7 @@ public final class Heartbeat implements AutoCloseable {
             measure();
             clusterState.tick();
         }
-        if (isSilent) {
+        if (clusterState.hasDeparted()) {
             return;
         }
         boolean urgent = changed.getAndSet(false);

@@ -39,7 +39,6 @@ public final class Membership implements AutoCloseable {
     private final PartnerSites partnerSites;
     private final CompletableFuture<Heartbeat> heartbeat = new CompletableFuture<>();
 
-    private volatile boolean isAbsent;
     private volatile Consumer<ControlMessage.ArchiveNews> archiveListener = news -> {};
 
     private Membership(
@@ -115,7 +114,7 @@ public final class Membership implements AutoCloseable {
 
             @Override
             public Optional<NodeReport> ownReport() {
-                return heartbeat.isDone() && !isAbsent
+                return heartbeat.isDone() && !clusterState.hasDeparted()
                         ? Optional.of(heartbeat.join().refreshOwnReport())
                         : Optional.empty();
             }
@@ -263,14 +262,11 @@ public final class Membership implements AutoCloseable {
      * then loses its power does not count as dead.
      */
     public void setAbsent(boolean leaves) {
-        isAbsent = leaves;
         if (leaves) {
-            heartbeat.join().setSilent(true);
             sendFarewell();
         } else {
-            clusterState.setDeparted(false);
             clusterState.exceedIncarnation(lastIncarnation());
-            heartbeat.join().setSilent(false);
+            clusterState.setDeparted(false);
             reportUrgently();
         }
     }

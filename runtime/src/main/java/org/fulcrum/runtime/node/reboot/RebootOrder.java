@@ -3,7 +3,7 @@ package org.fulcrum.runtime.node.reboot;
 import java.util.List;
 
 /**
- * What an administrator has ordered. It never names a program.
+ * The order of an administrator. It never names a program.
  *
  * @param nodes in the order of their reboots
  * @param atOnce max number of nodes that are out of service for the reboot, without those that wait for a job's end

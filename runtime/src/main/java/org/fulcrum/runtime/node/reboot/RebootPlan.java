@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.reboot;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.NodeAvailability;
 
 /**
@@ -125,33 +126,25 @@ public record RebootPlan(
                 : this;
     }
 
-    /** Returns what other nodes need of the plan: the stages, and the causes of failures. */
+    /** Returns the part of the plan that other nodes need: the stages, and the causes of failures. */
     RebootPlan summary() {
-        return new RebootPlan(
-                leader,
-                by,
-                startedMillis,
-                version,
-                atOnce,
-                hibernates,
-                reason,
-                stop,
-                nodes.stream()
-                        .map(node -> new Node(
-                                node.name,
-                                node.stage,
-                                0,
-                                0,
-                                "",
-                                NodeAvailability.State.OPEN,
-                                "",
-                                node.stage == Stage.FAILED ? node.detail : ""))
-                        .toList(),
-                List.of());
+        return reduced(node -> new Node(
+                node.name,
+                node.stage,
+                0,
+                0,
+                "",
+                NodeAvailability.State.OPEN,
+                "",
+                node.stage == Stage.FAILED ? node.detail : ""));
     }
 
     /** Returns the plan without the texts that may name the files of users. */
     RebootPlan withoutDetails() {
+        return reduced(node -> node.with(""));
+    }
+
+    private RebootPlan reduced(UnaryOperator<Node> reduce) {
         return new RebootPlan(
                 leader,
                 by,
@@ -161,7 +154,7 @@ public record RebootPlan(
                 hibernates,
                 reason,
                 stop,
-                nodes.stream().map(node -> node.with("")).toList(),
+                nodes.stream().map(reduce).toList(),
                 List.of());
     }
 }

@@ -28,7 +28,7 @@ final class RebootSteps {
     private static final Set<Stage> OUT_OF_SERVICE =
             Set.of(Stage.CLOSING, Stage.EMPTYING, Stage.REBOOTING, Stage.CHECKING);
 
-    /** What the leader can order a node to do. */
+    /** The orders that the leader can give a node. */
     enum Kind {
         DRAIN,
         RESTART,

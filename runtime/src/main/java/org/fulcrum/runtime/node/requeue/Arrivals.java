@@ -15,6 +15,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,7 +80,7 @@ final class Arrivals {
             if (failure.isEmpty()) {
                 context.faults().reached(SlurmFaultPoint.SLURM_RESUMED);
                 if (ticket.isPresent()) {
-                    Tickets.settle(job.get(), ticket.get());
+                    settle(job.get(), ticket.get());
                 }
                 return;
             }
@@ -92,6 +93,17 @@ final class Arrivals {
                 return;
             }
             LockSupport.parkNanos(RETRY_NANOS);
+        }
+    }
+
+    /** Slurm refuses to change a job that has ended since its resume. Such a job needs no change. */
+    private static void settle(SlurmJob job, Ticket ticket) throws IOException {
+        try {
+            Tickets.settle(job, ticket);
+        } catch (SlurmException failed) {
+            if (SlurmController.job(job.id()).filter(SlurmJob::isAllocated).isPresent()) {
+                throw failed;
+            }
         }
     }
 

@@ -57,4 +57,7 @@ public interface LocalJobs {
 
     /** Tells the home of a Slurm job that Slurm preempts the job. The node has its name in Slurm. Does not wait. */
     void reportPreemption(String node, String slurmId);
+
+    /** Returns whether this node is the one of its site that searches for preempted jobs. */
+    boolean isFirstNode();
 }

@@ -18,7 +18,7 @@ final class RequeueRules {
     /** Max time for which the order waits until a stored job has resumed on its target. */
     static final Duration RESUME_TIMEOUT = Duration.ofMinutes(10);
 
-    /** What a handover can do. */
+    /** The steps of a handover. */
     enum Step {
         WAIT,
         /** Returns the processes to the allocation that they have never lost. */
@@ -49,7 +49,7 @@ final class RequeueRules {
         CLEAN_UP
     }
 
-    /** What the controller has answered about the job. */
+    /** The controller's answer about the job. */
     sealed interface Answer {
         /** The controller is down or slow. */
         record Silence() implements Answer {}
@@ -62,7 +62,7 @@ final class RequeueRules {
     }
 
     /**
-     * What the node knows besides its record.
+     * The facts that the node knows besides its record.
      *
      * @param isMoving whether the engine has an open move of the job
      * @param sinceRequeue the time for which the job has had no allocation

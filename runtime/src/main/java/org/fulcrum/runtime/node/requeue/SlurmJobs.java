@@ -95,6 +95,7 @@ public final class SlurmJobs implements AutoCloseable {
     private void run() {
         while (!closed) {
             try {
+                findPreemptedJobs();
                 tenants.update();
                 rooms.update();
             } catch (IOException | RuntimeException e) {
@@ -211,12 +212,11 @@ public final class SlurmJobs implements AutoCloseable {
         return requeue.cancel(caller.toString());
     }
 
-    /**
-     * Finds the jobs that Slurm preempts, with one question for the whole cluster. One node of the site calls this
-     * regularly.
-     */
-    public void findPreemptedJobs() {
-        if (!context.watch().isPresent() || System.nanoTime() - preemptionsNanos < PREEMPTION_POLL_NANOS) {
+    /** Finds the jobs that Slurm preempts, with one question for the whole cluster. */
+    private void findPreemptedJobs() {
+        if (!context.watch().isPresent()
+                || System.nanoTime() - preemptionsNanos < PREEMPTION_POLL_NANOS
+                || !context.jobs().isFirstNode()) {
             return;
         }
         preemptionsNanos = System.nanoTime();

@@ -37,7 +37,7 @@ public final class StoredSlurmJobs {
     private static final long RESUME_NANOS = RequeueRules.RESUME_TIMEOUT.toNanos();
     private static final long POLL_NANOS = 500_000_000;
 
-    /** What the first node of the site does for a stored job. */
+    /** The steps that the first node of the site takes for a stored job. */
     enum Care {
         NONE,
         /** The job's old node has not finished the handover. */

@@ -60,8 +60,9 @@ final class Tenants {
 
     /** Notes a job that is still frozen. It may end, and its Epilog may run, before the next update. */
     void arrived(Job job) {
-        if (!context.jobs().privateDirectories(job).isEmpty()) {
-            add(job);
+        Map<String, String> directories = context.jobs().privateDirectories(job);
+        if (!directories.isEmpty()) {
+            tenants.putIfAbsent(job, new Tenant(PrologDirectories.of(directories)));
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
 /**
- * What Slurm stores about a job that has left an allocation: one word in the job's AdminComment, which only
+ * The note in Slurm about a job that has left an allocation: one word in the job's AdminComment, which only
  * administrators can change. With it, any node can finish a handover, and a proxy knows that it must not start the
  * script.
  *
