@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Starts three nodes on this machine, real programs on the first node, and a console. Moves one program, and switches off a
-# node below a job. Then the cluster runs until Ctrl-C or until the terminal is closed.
+# Starts three nodes on this machine, real programs on the first node, and a console. Moves one program, and reboots two
+# nodes below a job. Then the cluster runs until Ctrl-C or until the terminal is closed.
 set -euo pipefail
 
 repository=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
@@ -17,7 +17,7 @@ usage() {
 usage: ./fulcrum demo [--once]
 
 Starts three nodes on this machine and several programs on the first node. Opens the console and moves one program.
-Then drains a node with a running job, and switches the node off.
+Then reboots two nodes, one after the other, while a job runs on them.
 Ctrl-C ends the demo and removes the nodes.
 
   --once   end when the picture of the console is stored
@@ -142,7 +142,7 @@ if __name__ == '__main__':
         for line in pool.imap(square, range(100000)):
             print(line, flush=True)
 END
-  on n3 env -C "$job_directory" bash -c 'for fd in {3..254}; do exec {fd}>&-; done
+  on n2 env -C "$job_directory" bash -c 'for fd in {3..254}; do exec {fd}>&-; done
     exec nice fulcrum run --name pool -- /usr/bin/python3 pool.py >pool.txt 2>&1' >/dev/null 2>&1 &
   disown
   until_deadline 30 pool_has_lines 2 || die 'the pool did not start'
@@ -152,20 +152,27 @@ pool_has_lines() { # COUNT
   [ "$(wc -l <"$job_directory/pool.txt")" -ge "$1" ]
 }
 
-switch_off_n3() {
-  say 'on n3: a job with a pool of Python processes'
+reboot_two_nodes() {
+  say 'on n2: a job with a pool of Python processes'
   start_pool
   tail -n 2 "$job_directory/pool.txt"
-  say 'giving the job a new home:  fulcrum drain n3 --jobs --wait'
-  on n1 fulcrum drain n3 --jobs --deadline 1m --wait
-  say 'cutting the power of n3:  ./fulcrum lab off n3'
-  "$lab" off n3
+  say "a rolling reboot, in which each node loses its power:  fulcrum reboot 'n[2-3]' --wait"
+  on n1 fulcrum reboot 'n[2-3]' --reason 'new kernel' --wait
   until_deadline 20 pool_has_lines $(($(wc -l <"$job_directory/pool.txt") + 4)) || die 'the pool has stopped'
   say 'the same workers continue:'
   tail -n 4 "$job_directory/pool.txt"
-  say 'booting n3 again'
-  "$lab" on n3
-  on n3 fulcrum undrain n3
+}
+
+# A node with a limit has its own control groups. Without them, it shows the memory and the pressure of the machine.
+start_nodes() {
+  local limit=()
+  if [ -w /sys/fs/cgroup/memory ] || [ -w /sys/fs/cgroup/cgroup.subtree_control ]; then
+    limit=(--memory "$(awk '/^MemTotal/ { share = int($2 / 1024 / 3); print (share < 1024 ? 1024 : share) }' /proc/meminfo)")
+  else
+    echo 'this machine offers no control groups, so each node shows the memory and the pressure of the whole machine'
+  fi
+  "$lab" down
+  "$lab" up --nodes 3 --while $$ "${limit[@]}"
 }
 
 main() {
@@ -184,8 +191,7 @@ main() {
   trap 'exit 129' HUP
   trap 'exit 130' INT TERM
   say 'three nodes, each with its own network, host name, files in /tmp, processes and clock'
-  "$lab" down
-  "$lab" up --nodes 3 --while $$
+  start_nodes
   say 'on n1: python3 counts, tar and xz pack /usr/lib, sqlite3 builds a database, bc computes pi'
   start_programs
   on n1 fulcrum ps
@@ -201,7 +207,7 @@ main() {
   else
     say "the console has not stored its picture; see $console_log"
   fi
-  switch_off_n3
+  reboot_two_nodes
   on n1 fulcrum ps
   [ "${1:-}" != --once ] || exit 0
   say "the cluster runs until Ctrl-C. In another terminal, try for example:

@@ -2,8 +2,16 @@
 groups:
   - name: fulcrum
     rules:
+      # Keeps the name of a node that does not answer.
+      - record: instance:fulcrum_node_info:last
+        expr: |
+          fulcrum_node_info
+            or on (job, instance) (last_over_time(instance:fulcrum_node_info:last[1h]) and on (job, instance) up == 0)
+
       - alert: FulcrumNodeDown
-        expr: up{job="fulcrum"} == 0
+        expr: |
+          up{job="fulcrum"} == 0
+            unless on (job, instance) (instance:fulcrum_node_info:last and on (job, site, node) fulcrum_node_off == 1)
         for: 1m
         labels:
           severity: critical

@@ -1,4 +1,4 @@
-# For `promtool test rules`: all twelve alerts fire for the node "bad", and none for the node "good".
+# For `promtool test rules`: all alerts fire for the node "bad", and none for the node "good".
 rule_files: [../../../monitoring/alerts.yml]
 tests:
   - interval: 1m
@@ -52,3 +52,18 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 50m
         exp_samples: []
+  - name: a node that is off for maintenance raises no alarm, also after hours
+    interval: 1m
+    input_series:
+      - {series: 'up{job="fulcrum",instance="n2:7803"}', values: '1+0x10 0+0x200'}
+      - {series: 'up{job="fulcrum",instance="n3:7803"}', values: '1+0x10 0+0x200'}
+      - {series: 'fulcrum_node_info{job="fulcrum",instance="n2:7803",node="n2",site="a"}', values: '1+0x10 stale'}
+      - {series: 'fulcrum_node_info{job="fulcrum",instance="n3:7803",node="n3",site="a"}', values: '1+0x10 stale'}
+      - {series: 'fulcrum_node_off{job="fulcrum",instance="n1:7803",node="n2",site="a"}', values: '_x11 1+0x200'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS)
+        eval_time: 13m
+        exp_samples: [{labels: '{instance="n3:7803"}', value: 1}]
+      - expr: count by (instance) (ALERTS)
+        eval_time: 200m
+        exp_samples: [{labels: '{instance="n3:7803"}', value: 1}]

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Content of a console window: top bar, current screen, activity list, status line and notices. */
 public final class ConsoleContent extends BorderPane implements AutoCloseable {
     /** The activity list has one row per this many pixels of the window's height. */
-    private static final double HEIGHT_PER_ACTIVITY_ROW = 240;
+    private static final double HEIGHT_PER_ACTIVITY_ROW = 330;
 
     private final ExecutorService background = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("screens").daemon().factory());

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.Release;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.HomeBadge;
 import org.fulcrum.views.kit.ModalLayer;
+import org.fulcrum.views.kit.Term;
 import org.fulcrum.views.kit.data.HomePalette;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
@@ -20,7 +21,7 @@ import org.kordamp.ikonli.javafx.FontIcon;
 /** Layer on top of the screens with the legend, the list of keys, and the version. */
 final class HelpLayer extends ModalLayer {
     private static final double WIDTH = 940;
-    private static final double HEIGHT = 480;
+    private static final double HEIGHT = 680;
     private static final double MARGIN = 16;
 
     private static final String KEYS = """
@@ -28,14 +29,15 @@ final class HelpLayer extends ModalLayer {
     Ctrl+K|search
     Ctrl+Z|cancel the running move, or undo the last one
     Arrows|go from card to card, and from chip to chip
-    Enter|open a job; move a program
+    Enter|open or resume a job; move a program
     M, B, H|move to a chosen node, the best node, or home
+    S, P|store a job; move only its processes
     J|give the job of a program a new home
-    Space|add a program to the selection
-    C|cancel the move of a chip; cordon a node
+    Space, Ctrl+A|select a program or a node; all nodes
+    C|cancel the move of a chip
     I|show the page of a job or a node
-    P|prepare a node for switching off
-    D, O|drain a node; open it again
+    M|open the maintenance of nodes
+    C, D, P, O|cordon, drain, switch off, or open a node
     Shift+F10|open the menu of a card or chip
     Escape|end a drag, or close a pane
     Ctrl+T, Ctrl+N|change the theme; open another window
@@ -46,7 +48,9 @@ final class HelpLayer extends ModalLayer {
 
     void show() {
         HBox columns = new HBox(28, section("Colours and icons", legend()), section("Keys", keys()));
-        ScrollPane scroll = new ScrollPane(columns);
+        VBox words = section("Words", words());
+        words.setPrefWidth(USE_COMPUTED_SIZE);
+        ScrollPane scroll = new ScrollPane(new VBox(14, columns, words));
         scroll.setFitToWidth(true);
         Label version = Controls.label("caption", "Fulcrum " + Release.current().describe());
         version.setId("help-version");
@@ -84,8 +88,19 @@ final class HelpLayer extends ModalLayer {
         add(grid, swatch("tile-used"), "blue: the node has free processors");
         add(grid, swatch("tile-busy"), "yellow: programs want 85 % of the processors");
         add(grid, swatch("tile-crowded"), "red: programs wait for processors or memory");
-        add(grid, swatch("tile-silent"), "grey: the node is silent");
+        add(grid, swatch("tile-silent"), "dark grey: the node is silent");
+        add(grid, swatch("tile-off"), "pale grey: the node is off for maintenance");
         add(grid, swatch("tile-dead"), "black or white edge: the node has died");
+        return grid;
+    }
+
+    private static GridPane words() {
+        GridPane grid = new GridPane(12, 6);
+        for (Term term : Term.values()) {
+            Label word = Controls.label("help-key", term.word());
+            word.setMinWidth(USE_PREF_SIZE);
+            add(grid, word, term.meaning());
+        }
         return grid;
     }
 

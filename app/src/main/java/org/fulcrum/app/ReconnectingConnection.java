@@ -30,9 +30,11 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.connection.Connection;
+import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -215,6 +217,11 @@ final class ReconnectingConnection implements Connection, Archive {
     }
 
     @Override
+    public Reboots reboots() {
+        return new ReconnectingReboots(this);
+    }
+
+    @Override
     public Archive archive() {
         return this;
     }
@@ -237,5 +244,10 @@ final class ReconnectingConnection implements Connection, Archive {
     @Override
     public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
         return ask(connection -> connection.archive().snapshotAt(time));
+    }
+
+    @Override
+    public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
+        return ask(connection -> connection.archive().jobsAt(time));
     }
 }

@@ -8,6 +8,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 
@@ -34,8 +35,18 @@ record ReconnectingJobs(ReconnectingConnection connections) implements Jobs {
     }
 
     @Override
-    public CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles) {
-        return connections.ask(connection -> connection.jobs().resume(job, acceptsChangedFiles));
+    public CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
+        return connections.ask(connection -> connection.jobs().resume(job, to, acceptsChangedFiles));
+    }
+
+    @Override
+    public CompletableFuture<String> cancel(JobKey job) {
+        return connections.ask(connection -> connection.jobs().cancel(job));
+    }
+
+    @Override
+    public CompletableFuture<SlurmOverview> slurm(String asked, String node) {
+        return connections.ask(connection -> connection.jobs().slurm(asked, node));
     }
 
     @Override

@@ -15,9 +15,6 @@ import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.views.decisions.DecisionsController;
 import org.fulcrum.views.decisions.DecisionsView;
 import org.fulcrum.views.decisions.SteadyRecommendations;
-import org.fulcrum.views.drain.DrainController;
-import org.fulcrum.views.drain.DrainModel;
-import org.fulcrum.views.drain.DrainView;
 import org.fulcrum.views.events.EventsView;
 import org.fulcrum.views.job.JobPage;
 import org.fulcrum.views.kit.data.HomePalette;
@@ -26,9 +23,7 @@ import org.fulcrum.views.kit.data.NodeCommands;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.data.ProgramCommands;
 import org.fulcrum.views.kit.data.SnapshotIndex;
-import org.fulcrum.views.maintenance.MaintenanceController;
-import org.fulcrum.views.maintenance.MaintenanceModel;
-import org.fulcrum.views.maintenance.MaintenanceView;
+import org.fulcrum.views.maintenance.MaintenancePane;
 import org.fulcrum.views.maintenance.ReturnNotices;
 import org.fulcrum.views.map.ChooserLayer;
 import org.fulcrum.views.map.MapView;
@@ -58,9 +53,9 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
     private final MapModel map = new MapModel();
     private final SteadyRecommendations recommendations = new SteadyRecommendations(Screens::nowMillis);
     private final MapController mapController;
-    private final DrainController drains;
+
     private final DetachController sites;
-    private final MaintenanceController maintenance;
+    private final MaintenancePane maintenance;
     private final ReturnNotices returns;
     private final JobPage jobPage;
     private final HelpLayer help = new HelpLayer();
@@ -76,13 +71,11 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
     Screens(Operator operator, Notice.Board notices, Clock clock, Executor fxThread, Executor background) {
         HomePalette palette = new HomePalette();
         Archive archive = operator.archive();
-        DrainModel drainModel = new DrainModel();
+
         DetachModel detachModel = new DetachModel();
         PolicyModel policyModel = new PolicyModel(clock.getZone());
         mapController = new MapController(operator, map, notices, fxThread, Screens::nowMillis);
-        drains = new DrainController(operator, drainModel, notices, fxThread);
-        MaintenanceModel maintenanceModel = new MaintenanceModel();
-        maintenance = new MaintenanceController(operator, maintenanceModel, notices, fxThread, Screens::nowMillis);
+        maintenance = new MaintenancePane(operator, notices, clock.getZone(), fxThread, Screens::nowMillis);
         returns = new ReturnNotices(notices, this::open);
         jobPage = new JobPage(operator, this, notices, clock, fxThread);
         sites = new DetachController(operator, detachModel, notices, fxThread);
@@ -106,14 +99,14 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
         choice.addScreen(
                 ScreenName.POLICY,
                 () -> new PolicyView(policyModel, new PolicyController(operator, policyModel, fxThread)));
-        node = choice.addScreen(ScreenName.NODE, () -> new NodeView(archive, this, this, palette, clock, fxThread));
+        node = choice.addScreen(
+                ScreenName.NODE, () -> new NodeView(archive, operator.jobs(), this, this, palette, clock, fxThread));
         choice.addScreen(ScreenName.EVENTS, () -> new EventsView(archive, notices, clock, fxThread, background));
         choice.addScreen(ScreenName.SITES, () -> new PrioritiesView(operator, notices, fxThread));
         place.setMinSize(0, 0);
         layers = List.of(
-                new PlanLayer(drainModel, drains, new DrainView(drainModel, drains)),
                 new PlanLayer(detachModel, sites, new DetachView(detachModel, sites, palette)),
-                new PlanLayer(maintenanceModel, maintenance, new MaintenanceView(maintenanceModel, maintenance)),
+                maintenance.layer(),
                 jobPage,
                 chooser,
                 search,
@@ -141,7 +134,7 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
     void show(SnapshotIndex cluster) {
         recommendations.apply(cluster);
         mapController.apply(cluster);
-        drains.apply(cluster);
+
         sites.apply(cluster);
         maintenance.apply(cluster);
         returns.apply(cluster);
@@ -236,22 +229,22 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
 
     @Override
     public void cordon(String name) {
-        drains.cordon(name);
+        maintenance.open(List.of(name), MaintenancePane.Aim.CORDON);
     }
 
     @Override
     public void drain(String name) {
-        drains.drain(name);
+        maintenance.open(List.of(name), MaintenancePane.Aim.DRAIN);
     }
 
     @Override
     public void prepareSwitchOff(String name) {
-        maintenance.open(name);
+        maintenance.open(List.of(name), MaintenancePane.Aim.SWITCH_OFF);
     }
 
     @Override
     public void acceptProcesses(String name) {
-        drains.acceptProcesses(name);
+        maintenance.acceptProcesses(name);
     }
 
     @Override
@@ -276,8 +269,13 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
     }
 
     @Override
-    public void showDrain(String name) {
-        drains.drain(name);
+    public void maintain(List<String> nodes) {
+        maintenance.open(nodes);
+    }
+
+    @Override
+    public void cancelMove(String id) {
+        mapController.moves().cancelJob(id);
     }
 
     @Override

@@ -121,7 +121,12 @@ public final class Lab implements AutoCloseable {
 
     /** Starts a lab with these arguments of {@code lab up}. */
     public static Lab upWithArguments(String name, String... words) {
-        return new Lab(name, Map.of()).bringUp(List.of(words));
+        return upWithArguments(name, Map.of(), words);
+    }
+
+    /** Like {@link #upWithArguments(String, String...)}, with more variables in the environment of the script. */
+    public static Lab upWithArguments(String name, Map<String, String> environment, String... words) {
+        return new Lab(name, environment).bringUp(List.of(words));
     }
 
     /**

@@ -135,6 +135,14 @@ class MonitoringTest {
         dashboardQueries().forEach(this::awaitSeries);
         awaitSeries("absent(ALERTS{alertstate='firing'})");
 
+        lab.fulcrum("n1", "drain", "n2", "--jobs", "--wait").requireSuccess();
+        lab.off("n2");
+        awaitSeries("up{instance='n2:7803'} == 0 and on () fulcrum_node_off{node='n2'} == 1");
+        awaitSeries("absent(ALERTS{alertname=~'FulcrumNode.*'})");
+        lab.on("n2");
+        lab.fulcrum("n2", "undrain", "n2").requireSuccess();
+        awaitSeries("sum(up) == 2 and on () sum(fulcrum_node_off) == 0");
+
         startAway("lost");
         new NodeRuntime(lab, "n2").kill();
         awaitSeries("fulcrum_programs_lost_total == 1");

@@ -46,7 +46,7 @@ class ReadmeTest {
 
     @Test
     void animationLoopsAndShowsEachPictureLongEnough() throws IOException {
-        assertTrue(Files.readString(REPOSITORY.resolve("README.md")).contains("(docs/switch-off.gif)"));
-        Animation.assertPlaysEndlessly(REPOSITORY.resolve("docs/switch-off.gif"));
+        assertTrue(Files.readString(REPOSITORY.resolve("README.md")).contains("(docs/reboot.gif)"));
+        Animation.assertPlaysEndlessly(REPOSITORY.resolve("docs/reboot.gif"));
     }
 }

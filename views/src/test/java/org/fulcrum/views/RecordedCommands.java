@@ -73,4 +73,19 @@ public final class RecordedCommands implements ProgramCommands, JobCommands, Nod
     public void dragJob(String id) {
         orders.add("drag " + id);
     }
+
+    @Override
+    public void maintain(List<String> nodes) {
+        orders.add("maintain " + nodes);
+    }
+
+    @Override
+    public void cancelMove(String id) {
+        orders.add("cancel " + id);
+    }
+
+    @Override
+    public void showStoredJobs() {
+        orders.add("show stored");
+    }
 }

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.job.JobSnapshot;
 
 /** An archive for tests. Answers requests for events at once; the test answers requests for samples. */
 public final class ScriptedArchive implements Archive {
@@ -43,7 +44,8 @@ public final class ScriptedArchive implements Archive {
                 ClusterEvent.Result.DONE,
                 "moved from n1 to " + to,
                 List.of(),
-                "");
+                "",
+                Optional.empty());
     }
 
     /** Returns the death of a node, some seconds before {@link Samples#TAKEN_AT}. */
@@ -62,7 +64,8 @@ public final class ScriptedArchive implements Archive {
                 ClusterEvent.Result.LOST,
                 node + " went silent",
                 List.of(),
-                "");
+                "",
+                Optional.empty());
     }
 
     @Override
@@ -92,5 +95,10 @@ public final class ScriptedArchive implements Archive {
     @Override
     public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
         return CompletableFuture.completedFuture(Samples.cluster());
+    }
+
+    @Override
+    public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
+        return CompletableFuture.completedFuture(List.of());
     }
 }

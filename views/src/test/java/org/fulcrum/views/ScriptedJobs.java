@@ -25,6 +25,7 @@ import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
@@ -88,7 +89,9 @@ public final class ScriptedJobs implements Jobs {
                 Optional.empty(),
                 "",
                 List.of(),
-                Optional.of(new JobSnapshot.Image(since, 3 << 20, false)));
+                Optional.of(new JobSnapshot.Image(since, 3 << 20, false)),
+                "",
+                Optional.empty());
     }
 
     /** Returns the index of a snapshot with some jobs, as a user with a role sees it. */
@@ -132,8 +135,13 @@ public final class ScriptedJobs implements Jobs {
     }
 
     @Override
-    public CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles) {
-        return ask("resume " + job.id() + (acceptsChangedFiles ? " force" : ""), MoveResult.class);
+    public CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
+        return ask("resume " + job.id() + " " + to.word() + (acceptsChangedFiles ? " force" : ""), MoveResult.class);
+    }
+
+    @Override
+    public CompletableFuture<String> cancel(JobKey job) {
+        return ask("cancel " + job.id(), String.class);
     }
 
     @Override
@@ -165,5 +173,10 @@ public final class ScriptedJobs implements Jobs {
     @Override
     public CompletableFuture<String> free(String node, String subject) {
         return ask("free " + subject, String.class);
+    }
+
+    @Override
+    public CompletableFuture<SlurmOverview> slurm(String asked, String node) {
+        return ask(("slurm " + asked + " " + node).strip(), SlurmOverview.class);
     }
 }

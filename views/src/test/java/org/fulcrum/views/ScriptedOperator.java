@@ -23,6 +23,7 @@ import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 
@@ -48,6 +49,7 @@ public final class ScriptedOperator implements Operator {
             ProcessKey process, ProcessTerms.Change change, CompletableFuture<ProcessTerms> answer) {}
 
     public final ScriptedJobs jobs = new ScriptedJobs();
+    public final ScriptedReboots reboots = new ScriptedReboots();
     public final List<ProcessKey> cancelled = new CopyOnWriteArrayList<>();
     public final List<TermsRequest> termsRequests = Collections.synchronizedList(new ArrayList<>());
     public final List<NodeRequest> nodeRequests = Collections.synchronizedList(new ArrayList<>());
@@ -100,6 +102,11 @@ public final class ScriptedOperator implements Operator {
     @Override
     public Jobs jobs() {
         return jobs;
+    }
+
+    @Override
+    public Reboots reboots() {
+        return reboots;
     }
 
     @Override

@@ -53,8 +53,8 @@ public final class ConsoleProbe {
     /** Opens the window, measures, and ends. */
     public static void main(String[] arguments) throws Exception {
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
-        ConsoleProbe probe =
-                new ConsoleProbe(new GeneratedCluster(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1])));
+        ConsoleProbe probe = new ConsoleProbe(
+                new GeneratedCluster(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]), true));
         Platform.startup(() -> {});
         try {
             ConsoleContent console = probe.measureFirstMap();

@@ -37,6 +37,7 @@ final class DrainPage extends ScrollPane {
         DrainModel model = new DrainModel();
         DrainController controller = new DrainController(new SampleOperator(), model, new Toasts(), Runnable::run);
         DrainView view = new DrainView(model, controller);
+        view.getStyleClass().add("plan-frame");
         model.onChange(view::render);
         if (availability.isDrainOrdered()) {
             controller.apply(new SnapshotIndex(

@@ -61,7 +61,8 @@ public final class GalleryApp extends Application {
         String wanted = option("page", "overview");
         ScreenName screen = ScreenName.parse(wanted);
         Tab console = new Tab("Console", console(new SampleOperator(new GeneratedCluster(12, 48)), screen));
-        Tab large = new Tab("1,000 nodes", console(new SampleOperator(new GeneratedCluster(1_000, 20_000)), screen));
+        Tab large =
+                new Tab("1,000 nodes", console(new SampleOperator(new GeneratedCluster(1_000, 20_000, true)), screen));
         Tab several =
                 new Tab("Sites", console(new SampleOperator(SampleSites.snapshot(GeneratedCluster.START)), screen));
         Tab drain = new Tab("Drain", new DrainPage());

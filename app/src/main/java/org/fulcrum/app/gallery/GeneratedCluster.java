@@ -61,14 +61,25 @@ final class GeneratedCluster {
     private final List<String> names;
     private final int programsPerNode;
     private final int cpus;
+    private final boolean hasSlurm;
 
     /** Creates a generator for at least 8 nodes. */
     GeneratedCluster(int nodes, int programs) {
+        this(nodes, programs, false);
+    }
+
+    /** With {@code hasSlurm}, all jobs are jobs of Slurm. */
+    GeneratedCluster(int nodes, int programs, boolean hasSlurm) {
+        this.hasSlurm = hasSlurm;
         names = IntStream.rangeClosed(1, nodes)
                 .mapToObj(number -> "node" + number)
                 .toList();
         programsPerNode = programs / nodes;
         cpus = Math.max(8, 2 * programsPerNode);
+    }
+
+    boolean hasSlurm() {
+        return hasSlurm;
     }
 
     String name(int node) {

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.views.kit.data.Formats;
 
 /** An invented past for a generated cluster. */
@@ -108,7 +109,8 @@ final class SampleArchive implements Archive {
                             ? "refused: the target has too little memory"
                             : Formats.result(new MoveResult.Moved(GeneratedCluster.cost(key, cluster.name(3 + i % 5)))),
                     List.of(),
-                    ""));
+                    "",
+                    Optional.empty()));
         }
         for (NodeLoss loss : now.losses()) {
             events.add(new ClusterEvent(
@@ -125,7 +127,8 @@ final class SampleArchive implements Archive {
                     ClusterEvent.Result.LOST,
                     loss.node() + " died",
                     List.of(),
-                    ""));
+                    "",
+                    Optional.empty()));
             loss.programs()
                     .forEach(program -> events.add(new ClusterEvent(
                             at(loss.since()),
@@ -141,7 +144,8 @@ final class SampleArchive implements Archive {
                             ClusterEvent.Result.LOST,
                             "lost with " + loss.node(),
                             List.of(),
-                            "")));
+                            "",
+                            Optional.empty())));
         }
         events.add(new ClusterEvent(
                 at(now.takenAt().minusSeconds(120)),
@@ -157,7 +161,8 @@ final class SampleArchive implements Archive {
                 ClusterEvent.Result.DONE,
                 "drain ordered",
                 List.of(),
-                ""));
+                "",
+                Optional.empty()));
         events.removeIf(event -> event.time().toInstant().isBefore(since));
         return CompletableFuture.completedFuture(new EventList(events, List.of(), false));
     }
@@ -170,5 +175,10 @@ final class SampleArchive implements Archive {
     public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
         return CompletableFuture.completedFuture(
                 cluster.snapshot((int) (Duration.between(now.takenAt(), time).toMillis() / 200)));
+    }
+
+    @Override
+    public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
+        return snapshotAt(time).thenApply(past -> new SampleJobs(past, false).all());
     }
 }

@@ -12,17 +12,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
@@ -36,11 +39,15 @@ final class SampleJobs implements Jobs {
     private static final String SOCKET =
             "process %d: descriptor 5 is a TCP connection to 10.0.0.9:5432, which ends outside of the job";
 
+    private final ClusterSnapshot snapshot;
+    private final boolean hasSlurm;
     private final Map<String, List<JobSnapshot>> byHome = new HashMap<>();
     private final Map<String, List<NodeNeed>> needsByNode = new HashMap<>();
     private final Map<String, Long> bytesById = new HashMap<>();
 
-    SampleJobs(ClusterSnapshot snapshot) {
+    SampleJobs(ClusterSnapshot snapshot, boolean hasSlurm) {
+        this.hasSlurm = hasSlurm;
+        this.snapshot = snapshot;
         Map<String, List<ProcessSnapshot>> programs = snapshot.processes().stream()
                 .filter(p -> !p.user().isEmpty())
                 .collect(Collectors.groupingBy(p -> p.key().home()));
@@ -55,12 +62,23 @@ final class SampleJobs implements Jobs {
                         .filter(members -> members.size() > 2)
                         .map(members -> job(members, snapshot.takenAt()))
                         .toList()));
+        Set<ProcessKey> children = all().stream()
+                .flatMap(job -> job.members().stream()
+                        .skip(1)
+                        .map(member -> new ProcessKey(job.key().home(), member.pid())))
+                .collect(Collectors.toSet());
         for (ProcessSnapshot process : snapshot.processes()) {
-            addNeed(process.key().home(), NodeNeed.Kind.JOB, process);
+            if (!children.contains(process.key())) {
+                addNeed(process.key().home(), NodeNeed.Kind.JOB, process);
+            }
             if (!process.node().equals(process.key().home())) {
                 addNeed(process.node(), NodeNeed.Kind.GUEST, process);
             }
         }
+    }
+
+    List<JobSnapshot> all() {
+        return byHome.values().stream().flatMap(List::stream).toList();
     }
 
     private void addNeed(String node, NodeNeed.Kind kind, ProcessSnapshot process) {
@@ -74,11 +92,12 @@ final class SampleJobs implements Jobs {
         int pid = first.key().pid();
         String program = first.command().replaceFirst("^(\\S*/)?(\\S*).*", "$2");
         String id = "j-" + first.key().home() + "x" + pid;
+        String name = NAMES_BY_PROGRAM.getOrDefault(program, hasSlurm ? "run.sh" : "");
         bytesById.put(
                 id, members.stream().mapToLong(ProcessSnapshot::residentBytes).sum());
         return new JobSnapshot(
                 new JobKey(id, first.key().home(), pid),
-                NAMES_BY_PROGRAM.getOrDefault(program, ""),
+                hasSlurm ? "slurm/" + pid + " " + name : name,
                 "running",
                 first.user(),
                 first.command(),
@@ -92,15 +111,37 @@ final class SampleJobs implements Jobs {
                 now.minusMillis(first.aliveMillis()),
                 Optional.empty(),
                 program.equals("Rscript") ? SOCKET.formatted(pid) : "",
-                List.of());
+                List.of(),
+                Optional.empty(),
+                hasSlurm ? Integer.toString(pid) : "",
+                Optional.empty());
     }
 
     @Override
     public CompletableFuture<HomeJobs> ofNode(String node) {
         return CompletableFuture.completedFuture(new HomeJobs(
-                byHome.getOrDefault(node, List.of()),
+                Stream.concat(
+                                byHome.getOrDefault(node, List.of()).stream(),
+                                hasSlurm
+                                                && node.equals(snapshot.nodes()
+                                                        .getFirst()
+                                                        .name())
+                                        ? Stream.of(SampleSlurm.stored(node, snapshot.takenAt()))
+                                        : Stream.empty())
+                        .toList(),
                 Map.of(),
-                Optional.of(SwitchOffAnswer.of(needsByNode.getOrDefault(node, List.of())))));
+                Optional.of(SwitchOffAnswer.of(needsByNode.getOrDefault(node, List.of()))),
+                new HomeJobs.Traits(hasSlurm, true, false, false)));
+    }
+
+    @Override
+    public CompletableFuture<SlurmOverview> slurm(String asked, String node) {
+        return CompletableFuture.completedFuture(SampleSlurm.overview(snapshot, byHome));
+    }
+
+    @Override
+    public CompletableFuture<String> cancel(JobKey job) {
+        return SampleOperator.refuse();
     }
 
     @Override
@@ -124,7 +165,8 @@ final class SampleJobs implements Jobs {
                                         .map(member -> SOCKET.formatted(member.pid()))
                                         .toList(),
                         job.name().startsWith("sweep") && job.obstacle().isEmpty(),
-                        List.of()))
+                        List.of(),
+                        false))
                 .toList();
         return CompletableFuture.completedFuture(
                 new SwitchOffPlan(steps, List.of(), List.of("process 812 of ada: tmux")));
@@ -146,7 +188,7 @@ final class SampleJobs implements Jobs {
     }
 
     @Override
-    public CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles) {
+    public CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
         return SampleOperator.refuse();
     }
 

@@ -25,6 +25,7 @@ import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.Verdict;
@@ -58,7 +59,7 @@ final class SampleOperator implements Operator {
     private SampleOperator(GeneratedCluster past, ClusterSnapshot snapshot) {
         this.snapshot = snapshot;
         this.archive = new SampleArchive(past, snapshot);
-        jobs = new SampleJobs(snapshot);
+        jobs = new SampleJobs(snapshot, past.hasSlurm());
     }
 
     /** Passes a snapshot to the listeners, on the caller's thread. */
@@ -172,6 +173,11 @@ final class SampleOperator implements Operator {
     @Override
     public Jobs jobs() {
         return jobs;
+    }
+
+    @Override
+    public Reboots reboots() {
+        return new SampleReboots();
     }
 
     static <T> CompletableFuture<T> refuse() {

@@ -89,7 +89,7 @@ class OverviewWindowTest {
                 () -> robot.lookup("#history-slider").queryAs(Slider.class).setValue(0.5));
         until(() -> Windows.text(robot, "#history-time").equals("2026-11-22 11:15:00 UTC"));
         assertFalse(hasPseudoClass(robot, "#card-node3", "dead"));
-        robot.clickOn("#chip-node3-2200").type(KeyCode.M);
+        robot.clickOn("#card-node3 .job-chip").type(KeyCode.M);
         assertTrue(robot.lookup("#node-chooser").tryQuery().isEmpty());
         saveScreenshot(robot, windows.scene(), "history");
         robot.clickOn("#history-now");

@@ -42,7 +42,7 @@ class PicturesWindowTest {
     static List<Arguments> sizes() {
         Arguments smallest = Arguments.of(1024, 640);
         return TestRun.quickOrFull(
-                List.of(smallest), List.of(smallest, Arguments.of(1600, 1000), Arguments.of(2560, 1440)));
+                List.of(smallest), List.of(smallest, Arguments.of(1280, 800), Arguments.of(2560, 1440)));
     }
 
     /** The scene is not in a window, because the largest size does not fit on the display. */
@@ -74,9 +74,13 @@ class PicturesWindowTest {
                 robot.interact(() -> ((NodeView) small.console.lookup(".node-view")).select("node7"));
                 small.write("node-living" + suffix);
                 robot.interact(() -> ((NodeView) small.console.lookup(".node-view")).select("node1"));
-                small.fire("#node-screen-prepare");
+                small.fire("#node-screen-maintain");
                 small.write("maintenance" + suffix);
-                small.fire("#maintenance-close");
+                small.fire("#aim-drain");
+                small.write("maintenance-drain" + suffix);
+                small.fire("#aim-reboot");
+                small.write("maintenance-reboot" + suffix);
+                small.fire("#reboot-close");
                 small.open(ScreenName.POLICY);
                 small.fire("#automation-full");
                 small.write("policy-question" + suffix);
@@ -84,12 +88,24 @@ class PicturesWindowTest {
                 until(() -> !small.table("#event-table").getItems().isEmpty());
                 small.write("events" + suffix);
             }
-            try (Shown large =
-                    new Shown(new SampleOperator(new GeneratedCluster(1_000, 20_000)), theme, width, height, robot)) {
+            try (Shown slurm =
+                    new Shown(new SampleOperator(new GeneratedCluster(12, 48, true)), theme, width, height, robot)) {
+                slurm.write("slurm" + suffix);
+                slurm.fire("#nodes-as-table");
+                slurm.write("slurm-table" + suffix);
+                slurm.open(ScreenName.NODE);
+                robot.interact(() -> ((NodeView) slurm.console.lookup(".node-view")).select("node1"));
+                slurm.write("slurm-node" + suffix);
+                slurm.fire("#node-screen-maintain");
+                slurm.fire("#aim-reboot");
+                slurm.write("slurm-reboot" + suffix);
+            }
+            try (Shown large = new Shown(
+                    new SampleOperator(new GeneratedCluster(1_000, 20_000, true)), theme, width, height, robot)) {
                 large.write("tiles" + suffix);
                 large.open(ScreenName.NODE);
                 robot.interact(() -> ((NodeView) large.console.lookup(".node-view")).select("node1"));
-                large.fire("#node-screen-prepare");
+                large.fire("#node-screen-maintain");
                 large.write("maintenance-large" + suffix);
             }
             try (Shown sites = new Shown(

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class AdministratorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
-    private static final Path PICTURES = Path.of("target", "pictures");
+
     private static final Path LOG = Path.of("target", "administrator-at-desk.log");
 
     /** Uses a whole processor until the file /tmp/enough exists. */
@@ -55,21 +55,23 @@ class AdministratorTest {
             lab.exec("n1", "kill", "-STOP", catPid).requireSuccess();
 
             try (ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
-                String chip = "#chip-n1-" + pid(lab, "python3").orElseThrow();
-                console.see("#card-n1 " + chip);
+                int pid = Integer.parseInt(pid(lab, "python3").orElseThrow());
+                String chip = Chips.ofGuest("n1", pid);
+                console.see("#card-n1 " + Chips.ofJob(lab, "n1", pid));
                 console.menu("#card-n1 .node-name");
-                console.press("#node-drain");
+                console.press("#node-maintain");
+                console.press("#aim-drain");
                 String plan = console.read("#drain-headline", "would leave");
                 assertTrue(plan.startsWith("1 program would leave n1 with "), plan);
                 assertTrue(plan.endsWith("; 1 cannot leave."), plan);
                 assertEquals("OPEN", standing(lab, "state"), "showing the plan must not start the drain");
-                console.picture(PICTURES.resolve("real-drain-plan.png"));
+                console.picture(ConsoleAtDesk.PICTURES.resolve("real-drain-plan.png"));
 
                 console.write("#drain-reason", "new memory");
                 console.press("#drain-confirm");
                 console.read("#drain-headline", "1 of 2 programs still on n1.");
                 console.read("#drain-stays .label", "could not leave so far: ");
-                console.picture(PICTURES.resolve("real-drain-stuck.png"));
+                console.picture(ConsoleAtDesk.PICTURES.resolve("real-drain-stuck.png"));
                 console.press("#drain-close");
                 console.see("#card-n2 " + chip);
                 program.awaitMore(5);
@@ -80,7 +82,7 @@ class AdministratorTest {
                 console.type("#card-n1", "D");
                 console.read("#drain-headline", "Nothing runs on n1 any more.");
                 console.read("#drain-word", "by root@console-");
-                console.picture(PICTURES.resolve("real-drained.png"));
+                console.picture(ConsoleAtDesk.PICTURES.resolve("real-drained.png"));
                 until("n1 is drained", () -> standing(lab, "state").equals("DRAINED"));
                 assertEquals("new memory", standing(lab, "reason"));
                 assertEquals(List.of("n2", "n2"), nodes(lab));
@@ -92,7 +94,7 @@ class AdministratorTest {
                 console.drag(chip, "#card-n1");
                 assertEquals("Can move to n1", console.read(".verdict-headline", "move to n1"));
                 console.drop();
-                console.see("#card-n1 " + chip);
+                console.awaitGone("#card-n2 " + chip);
             }
             cat.outputWriter().close();
             assertTrue(cat.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "cat did not end within 90 s");
@@ -112,13 +114,13 @@ class AdministratorTest {
             console.read("#policy-answer", "Changed for all nodes: automation manual.");
             until("n1 knows the new policy", () -> policy(lab, "automation").equals("manual"));
             assertTrue(policy(lab, "by").startsWith("root@console-"), policy(lab, "by"));
-            console.picture(PICTURES.resolve("real-policy.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-policy.png"));
 
             List<Process> programs = List.of(startBusyProgram(lab), startBusyProgram(lab));
             console.press("#screen-decisions");
             String button = console.id(".decision-apply");
             assertEquals(List.of("n1", "n1"), nodes(lab), "no program may move automatically");
-            console.picture(PICTURES.resolve("real-decisions.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-decisions.png"));
             console.press("#" + button);
             until("one program has moved", () -> nodes(lab).equals(List.of("n1", "n2")));
             int shownPid = Integer.parseInt(button.substring("apply-n1-".length()));

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.fulcrum.lab.Lab;
 
 /** A console that has joined a lab, and the methods with which a test uses its window. */
-final class ConsoleAtDesk implements AutoCloseable {
+public final class ConsoleAtDesk implements AutoCloseable {
+    static final Path PICTURES = Path.of("target", "pictures");
     private static final int END_TIMEOUT_SECONDS = 30;
 
     private final Process process;
@@ -22,7 +23,7 @@ final class ConsoleAtDesk implements AutoCloseable {
     private final BufferedReader answers;
 
     /** Starts a console, and does not wait until it has joined the lab. Its log is written to a file. */
-    ConsoleAtDesk(Lab lab, Path log) {
+    public ConsoleAtDesk(Lab lab, Path log) {
         this(lab, log, Optional.empty());
     }
 
@@ -49,7 +50,7 @@ final class ConsoleAtDesk implements AutoCloseable {
     }
 
     /** Waits until the window shows an element that matches the selector. */
-    void see(String selector) {
+    public void see(String selector) {
         send("see", selector);
     }
 
@@ -57,63 +58,71 @@ final class ConsoleAtDesk implements AutoCloseable {
      * Waits until the window shows an element that matches the selector and contains this text. Returns the whole text
      * of the element.
      */
-    String read(String selector, String words) {
+    public String read(String selector, String words) {
         return send("read", selector, words);
     }
 
     /** Waits for two elements and drags the first over the second, without releasing the mouse button. */
-    void drag(String selector, String target) {
+    public void drag(String selector, String target) {
         send("drag", selector, target);
     }
 
     /** Waits until the window shows no element that matches the selector. */
-    void awaitGone(String selector) {
+    public void awaitGone(String selector) {
         send("gone", selector);
     }
 
     /** Waits for an element and returns its ID. */
-    String id(String selector) {
+    public String id(String selector) {
         return send("id", selector);
     }
 
     /** Waits for an element and adds it to the selection with Ctrl and a click. */
-    void addToSelection(String selector) {
+    public void addToSelection(String selector) {
         send("add", selector);
     }
 
     /** Presses Ctrl and a key. */
-    void shortcut(String key) {
+    public void shortcut(String key) {
         send("shortcut", key);
     }
 
     /** Releases the mouse button and so drops the dragged element. */
-    void drop() {
+    public void drop() {
         send("drop");
     }
 
     /** Waits for an element and clicks on it. */
-    void press(String selector) {
+    public void press(String selector) {
         send("press", selector);
     }
 
     /** Waits for an element and opens its context menu. */
-    void menu(String selector) {
+    public void menu(String selector) {
         send("menu", selector);
     }
 
     /** Waits for a text field and writes text into it. */
-    void write(String selector, String text) {
+    public void write(String selector, String text) {
         send("write", selector, text);
     }
 
     /** Moves the keyboard focus to an element and presses a key. */
-    void type(String selector, String key) {
+    public void type(String selector, String key) {
         send("type", selector, key);
     }
 
     /** Saves a picture of the window as a PNG file. */
-    void picture(Path file) {
+    public void picture(Path file) {
         send("picture", file.toAbsolutePath().toString());
+    }
+
+    /** Saves pictures of the window in both themes, as {@code real-NAME.png} and {@code real-NAME-dark.png}. */
+    public void pictures(String name) {
+        for (String theme : List.of("", "-dark")) {
+            picture(PICTURES.resolve("real-" + name + theme + ".png"));
+            shortcut("T");
+        }
     }
 
     private String send(String... words) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class DetachTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
-    private static final Path PICTURES = Path.of("target", "pictures");
+
     private static final Path LOG = Path.of("target", "detach-at-desk.log");
 
     @Test
@@ -37,14 +37,16 @@ class DetachTest {
         try (Lab lab = Lab.upWithSites("t-detach", "manual", "a:2", "b:1")) {
             Chain programOfA = new Chain(lab, "n1");
             Chain programOfB = new Chain(lab, "n3");
-            String chipOfA = "#chip-n1-" + pid(lab, "n1");
+            int pidOfA = Integer.parseInt(pid(lab, "n1"));
+            String jobOfA = Chips.ofJob(lab, "n1", pidOfA);
+            String chipOfA = Chips.ofGuest("n1", pidOfA);
             String chipOfB = "#chip-n3-" + pid(lab, "n3");
 
             try (ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
                 console.see("#lane-a");
                 console.read("#lane-b .site-badge", "attached");
-                console.see("#card-n1 " + chipOfA);
-                console.drag(chipOfA, "#card-n3");
+                console.press("#card-n1 " + jobOfA);
+                console.drag(Chips.ofMember("n1", pidOfA), "#card-n3");
                 assertEquals("Can move to n3", console.read(".verdict-headline", "move to n3"));
                 console.drop();
                 console.see("#card-n3 " + chipOfA);
@@ -69,7 +71,7 @@ class DetachTest {
                 savePictures(console, "real-detached-pane");
                 console.press("#detach-close");
                 console.read("#lane-b .site-badge", "detached");
-                console.see("#card-n1 " + chipOfA);
+                console.awaitGone("#card-n3 " + chipOfA);
                 savePictures(console, "real-detached");
                 programOfA.awaitMore(3);
                 programOfB.awaitMore(3);
@@ -102,9 +104,9 @@ class DetachTest {
 
     /** Saves a picture in the light theme and one in the dark theme. */
     private static void savePictures(ConsoleAtDesk console, String name) {
-        console.picture(PICTURES.resolve(name + "-light.png"));
+        console.picture(ConsoleAtDesk.PICTURES.resolve(name + "-light.png"));
         console.press("#theme");
-        console.picture(PICTURES.resolve(name + "-dark.png"));
+        console.picture(ConsoleAtDesk.PICTURES.resolve(name + "-dark.png"));
         console.press("#theme");
     }
 

@@ -30,20 +30,20 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class DragTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Path PICTURES = Path.of("target", "pictures");
 
     @Test
     void draggingAChipMovesTheProgramAndKeyHMovesItHome(Lab lab) throws Exception {
         Chain program = new Chain(lab, "n1");
         int pid = onlyProcess(lab).get("pid").getAsInt();
-        String chip = "#chip-n1-" + pid;
+        String job = Chips.ofJob(lab, "n1", pid);
+        String chip = Chips.ofGuest("n1", pid);
 
         try (ConsoleAtDesk console = new ConsoleAtDesk(lab, Path.of("target", "console-at-desk.log"))) {
             console.see("#card-n2");
-            console.see("#card-n1 " + chip);
-            console.drag(chip, "#card-n2");
+            console.press("#card-n1 " + job);
+            console.drag(Chips.ofMember("n1", pid), "#card-n2");
             assertEquals("Can move to n2", console.read(".verdict-headline", "move to n2"));
-            console.picture(PICTURES.resolve("real-drag.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-drag.png"));
             console.drop();
             console.see("#card-n2 " + chip);
 
@@ -52,12 +52,12 @@ class DragTest {
             assertTrue(
                     onlyProcess(lab).get("forwardedCalls").getAsLong() > 0,
                     "the home node must write the program's output");
-            console.picture(PICTURES.resolve("real-moved.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-moved.png"));
 
             // During a move, the chip shows the progress instead of the pid, and the console accepts no other order.
             console.read(chip + " .chip-note", String.valueOf(pid));
             console.type(chip, "H");
-            console.see("#card-n1 " + chip);
+            console.awaitGone("#card-n2 " + chip);
             awaitNode(lab, "n1", "AT_HOME", 2);
             program.awaitMore(5);
         }

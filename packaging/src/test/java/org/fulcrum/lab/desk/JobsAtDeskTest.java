@@ -41,7 +41,6 @@ class JobsAtDeskTest {
     /** A card closes the gaps between its chips after 5 s without a change. */
     private static final Duration CARD_SETTLING = Duration.ofSeconds(7);
 
-    private static final Path PICTURES = Path.of("target", "pictures");
     private static final Path LOG = Path.of("target", "jobs-at-desk.log");
 
     /** A pool whose processes compute a little, and whose first process counts. */
@@ -89,10 +88,6 @@ class JobsAtDeskTest {
         return job(lab, name).orElseThrow().get(key).getAsString();
     }
 
-    private static void picture(ConsoleAtDesk console, String name) {
-        console.picture(PICTURES.resolve("real-" + name + ".png"));
-    }
-
     @Test
     void jobIsDraggedToANewHomeAndThatNodeIsEmptiedAndSwitchedOff() throws IOException {
         try (Lab lab = Lab.up("t-job-desk", 3);
@@ -117,12 +112,12 @@ class JobsAtDeskTest {
             console.type(pool, "I");
             console.read("#job-facts", "home n2");
             console.awaitGone("#job-moves .placeholder-text");
-            picture(console, "job-page");
+            console.pictures("job-page");
             console.press("#job-close");
 
             console.type("#card-n2", "P");
             console.read("#maintenance-verdict", "n2 will still be needed: 1 obstacle");
-            picture(console, "job-obstacle");
+            console.pictures("job-obstacle");
             console.press("#free-" + talker);
             console.read("#maintenance-verdict", "Afterwards n2 will not be needed");
             console.press("#maintenance-confirm");
@@ -130,7 +125,7 @@ class JobsAtDeskTest {
 
             console.read("#maintenance-verdict", "n2 can be switched off");
             console.read("#card-n2 .standing-badge", "drained");
-            picture(console, "job-ready");
+            console.pictures("job-ready");
             console.press("#maintenance-close");
             lab.off("n2");
             caller.destroy();
@@ -139,7 +134,7 @@ class JobsAtDeskTest {
                 assertEquals("running", value(lab, name, "state"), name);
             }
             console.awaitGone("#card-n2 .node-facts");
-            picture(console, "job-off");
+            console.pictures("job-off");
 
             lab.on("n2");
             console.press("#attention-drained-n2 .button");
@@ -149,17 +144,21 @@ class JobsAtDeskTest {
 
     /** Records the animation of the README. */
     @Test
-    void busyNodeIsEmptiedForTheAnimation() throws IOException {
-        try (Lab lab = Lab.up("physics", 3, Map.of("FULCRUM_LAB_WARM_UP", "yes"));
+    void busyNodesAreRebootedForTheAnimation() throws IOException {
+        try (Lab lab = Lab.upWithArguments(
+                        "physics", Map.of("FULCRUM_LAB_WARM_UP", "yes"), "--nodes", "3", "--memory", "4096");
                 ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
             String dragged = "#job-" + start(lab, "n1", "primes", COMPUTATION);
             start(lab, "n1", "monte-carlo", COMPUTATION);
             start(lab, "n2", "sweep", COMPUTATION);
             List<Path> pictures = new ArrayList<>();
+            Runnable picture = () -> {
+                pictures.add(ConsoleAtDesk.PICTURES.resolve("animation-" + pictures.size() + ".png"));
+                console.picture(pictures.getLast());
+            };
             Runnable shot = () -> {
                 LockSupport.parkNanos(CARD_SETTLING.toNanos());
-                pictures.add(PICTURES.resolve("animation-" + pictures.size() + ".png"));
-                console.picture(pictures.getLast());
+                picture.run();
             };
             for (String name : List.of("primes", "monte-carlo", "sweep")) {
                 console.read("#job-" + value(lab, name, "id"), "2 processes");
@@ -172,15 +171,23 @@ class JobsAtDeskTest {
             console.see("#card-n3 " + dragged);
             console.awaitGone("#card-n1 " + dragged);
             shot.run();
-            console.type("#card-n2", "P");
-            console.read("#maintenance-verdict", "Afterwards n2 will not be needed");
+            console.press("#card-n1 .node-name");
+            console.addToSelection("#card-n2 .node-name");
+            console.press("#map-reboot");
+            console.write("#reboot-reason", "new kernel");
+            console.read("#step-n2", "1 job");
             shot.run();
-            console.press("#maintenance-confirm");
-            console.read("#maintenance-verdict", "n2 can be switched off");
-            console.read("#card-n2 .standing-badge", "drained");
+            console.press("#reboot-confirm");
+            console.read("#step-n1", "reboots");
+            picture.run();
+            console.read("#step-n2", "reboots");
+            picture.run();
+            console.read("#reboot-state", "done");
+            picture.run();
+            console.press("#reboot-close");
             console.read("#job-" + value(lab, "sweep", "id"), "2 processes");
             shot.run();
-            Animation.write(PICTURES.resolve("real-job.gif"), pictures);
+            Animation.write(ConsoleAtDesk.PICTURES.resolve("real-reboot.gif"), pictures);
         }
     }
 
@@ -190,14 +197,14 @@ class JobsAtDeskTest {
                 ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
             lab.fulcrum("n1", "policy", "megabytesPerSecond=10").requireSuccess();
             start(lab, "n1", "large", "import time; data = b'x' * (400 << 20); time.sleep(1000)");
-            String chip = "chip-n1-" + value(lab, "large", "pid");
+            String chip = "job-" + value(lab, "large", "id");
             for (Runnable cancel :
                     List.<Runnable>of(() -> console.press("#cancel-" + chip), () -> console.shortcut("Z"))) {
                 console.drag("#" + chip, "#card-n2");
-                console.read(".verdict-effect", "The home node n1 is still needed");
+                console.read(".verdict-effect", "The whole job gets n2 as its new home");
                 console.drop();
                 console.read("#" + chip + " .chip-note", "s left");
-                picture(console, "large-move");
+                console.pictures("large-move");
                 cancel.run();
                 console.awaitGone("#cancel-" + chip);
                 console.see("#card-n1 #" + chip);
@@ -233,7 +240,7 @@ class JobsAtDeskTest {
             console.drag("#partner-b", "#partner-public");
             console.drop();
             console.read("#partner-preview", "1 guest of b on n1 (n3:" + pid + ") must leave now.");
-            picture(console, "priorities");
+            console.pictures("priorities");
             console.press("#partner-apply");
             console.press("#screen-overview");
             console.read("#flow-b", "0 guests here");
@@ -282,12 +289,11 @@ class JobsAtDeskTest {
                 console.drop();
                 console.read(".toast", "requires the role admin; you have the role viewer");
                 console.menu("#card-n2 .node-name");
-                console.see("#node-prepare:disabled");
-                console.see("#node-drain:disabled");
+                console.see("#node-maintain:disabled");
                 console.press("#node-details");
                 console.read("#node-screen-refusal", "requires the role operator");
-                console.see("#node-screen-drain:disabled");
-                picture(console, "viewer");
+                console.see("#node-screen-maintain:disabled");
+                console.pictures("viewer");
                 console.press("#screen-policy");
                 console.read("#policy-refusal", "requires the role admin");
                 console.see("#automation-full:disabled");
@@ -308,7 +314,7 @@ class JobsAtDeskTest {
             console.press("#job-hibernate");
             console.read("#job-facts", "stored since");
             assertEquals("stored", value(lab, "pool", "state"));
-            picture(console, "job-stored");
+            console.pictures("job-stored");
             console.press("#job-resume");
             console.read("#job-state", "running");
             console.press("#job-close");
@@ -319,13 +325,13 @@ class JobsAtDeskTest {
             console.read("#maintenance-verdict", "1 obstacle");
             console.press("#maintenance-hibernate");
             console.read("#maintenance-verdict", "will not be needed");
-            picture(console, "job-to-storage");
+            console.pictures("job-to-storage");
             console.press("#maintenance-confirm");
             console.read("#maintenance-verdict", "can be switched off");
             console.press("#maintenance-close");
             console.press("#screen-programs");
             console.read("#process-count", "1 job");
-            picture(console, "stored-row");
+            console.pictures("stored-row");
             assertEquals("stored", value(lab, "pool", "state"));
         }
     }

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OutageTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Path PICTURES = Path.of("target", "pictures");
 
     private static Lab up(int peerSeconds) {
         return Lab.up(
@@ -55,13 +54,13 @@ class OutageTest {
 
             link.cut();
 
-            console.read("#card-n2 .loss-count", "3 programs unreachable");
+            console.read("#card-n2 .loss-count", "2 jobs and 1 program unreachable");
             console.read("#card-n2 .dead-badge", "not responding");
             console.read("#figure-nodes", "2 of 3, 1 not responding");
-            console.picture(PICTURES.resolve("real-not-responding.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-not-responding.png"));
             console.press("#attention-silent-n2 .button");
             console.read("#node-title", "n2");
-            console.picture(PICTURES.resolve("real-not-responding-node.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-not-responding-node.png"));
             await(lab, "n2 is not responding", "nodes");
             await(lab, "UNREACHABLE", "ps");
             await(lab, "n2 is not responding", "events", "--kind", "node");

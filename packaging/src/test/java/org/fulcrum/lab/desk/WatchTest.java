@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class WatchTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Path PICTURES = Path.of("target", "pictures");
+
     private static final Path LOG = Path.of("target", "watch-at-desk.log");
 
     @Test
@@ -39,12 +39,16 @@ class WatchTest {
             int third = start(lab, 6003);
             console.read("#automation", "manual on 3 of 3 nodes");
 
-            console.see(chip(third));
+            console.see(Chips.ofJob(lab, "n1", third));
+            for (int pid : List.of(first, second)) {
+                lab.fulcrum("n1", "migrate", Integer.toString(pid), "n3").requireSuccess();
+                console.see("#card-n3 " + chip(pid));
+            }
             console.press(chip(first));
             console.addToSelection(chip(second));
             console.drag(chip(first), "#card-n2");
             console.see("2 of 2 programs can move");
-            console.picture(PICTURES.resolve("real-drag-several.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-drag-several.png"));
             console.drop();
             console.read(".toast", "2 programs moved.");
             awaitNodes(lab, List.of(first, second, third), "n2", "n2", "n1");
@@ -64,18 +68,18 @@ class WatchTest {
             Instant death = Instant.now();
             console.read("#card-n2 .loss-count", "2 programs lost");
             console.read(".toast", "n2 has died.");
-            console.read("#attention-lost-n2 .attention-text", "2 programs were lost with n2: sleep, sleep");
+            console.read("#attention-lost-n2 .attention-text", "2 programs were lost with n2: sleep of job ");
             console.read("#figure-nodes", "2 of 3, 1 dead");
             console.awaitGone(chip(first));
-            console.picture(PICTURES.resolve("real-death.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-death.png"));
 
             console.press("#screen-events");
             console.see("death");
-            console.picture(PICTURES.resolve("real-events.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-events.png"));
             console.press("#screen-overview");
             console.press("#attention-lost-n2 .button");
             console.read("#node-title", "n2");
-            console.picture(PICTURES.resolve("real-dead-node.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-dead-node.png"));
 
             console.press("#screen-overview");
             // Each key goes 10 s back. A node counts as dead only after 8 s.
@@ -83,7 +87,7 @@ class WatchTest {
                 console.type("#history-slider", "LEFT");
             }
             console.see("#card-n2 .node-facts");
-            console.picture(PICTURES.resolve("real-history.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-history.png"));
             console.press("#history-now");
 
             console.press("#attention-dead-n2 .button");
@@ -106,8 +110,8 @@ class WatchTest {
             List<NodeRuntime> seeds = List.of(new NodeRuntime(lab, "n1"), new NodeRuntime(lab, "n2"));
             seeds.forEach(NodeRuntime::kill);
             console.read("#connection-banner", "No connection to the cluster. The data is ");
-            console.see("Unknown without a connection");
-            console.picture(PICTURES.resolve("real-no-connection.png"));
+            console.see("#side-unfold:alarming");
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-no-connection.png"));
             // By now the console has given up its connection, and has failed to open a new one.
             console.read("#connection-banner", "The data is 2");
 
@@ -115,14 +119,15 @@ class WatchTest {
             seeds.get(1).start("n1");
             console.awaitGone("#connection-banner");
             int pid = start(lab, 6004);
-            console.drag(chip(pid), "#card-n2");
+            console.press(Chips.ofJob(lab, "n1", pid));
+            console.drag(Chips.ofMember("n1", pid), "#card-n2");
             console.drop();
             awaitNodes(lab, List.of(pid), "n2");
         }
     }
 
     private static String chip(int pid) {
-        return "#chip-n1-" + pid;
+        return Chips.ofGuest("n1", pid);
     }
 
     /** Starts a program on n1 that sleeps for some seconds, and returns its pid. */

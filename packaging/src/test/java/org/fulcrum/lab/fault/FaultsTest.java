@@ -88,7 +88,7 @@ class FaultsTest {
         try (MemoryGroup group = new MemoryGroup("fulcrum-t-fault", 600L << 20);
                 Counter counter = Counter.withMemory(lab, LARGE_BYTES)) {
             group.add(runtimeOf("n2"));
-            counter.assertMoveFails("n2", "MB free, the process needs");
+            counter.assertMoveFails("n2", "B free, the process needs");
             counter.assertEndsNormally();
         }
     }

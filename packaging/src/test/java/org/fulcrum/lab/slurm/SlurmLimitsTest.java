@@ -133,7 +133,7 @@ class SlurmLimitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--exclusive, Slurm has allocated the whole node", "--mem 4000, Slurm leaves 0 MB"})
+    @CsvSource({"--exclusive, Slurm has allocated the whole node", "--mem 4000, Slurm leaves 0 B"})
     void guestLeavesForAJobThatTakesAll(String options, String cause) {
         String pid = startGuestOnN2();
 

@@ -24,6 +24,11 @@ public record Access(String user, String role) {
         return refusal("admin");
     }
 
+    /** Returns why the user may not reboot nodes; empty if the user may. */
+    public Optional<String> refusalForReboots() {
+        return refusal("admin");
+    }
+
     /** Returns why the user may not give orders for the programs of an owner; empty if the user may. */
     public Optional<String> refusalForProgramsOf(String owner) {
         return refusal(owner.equals("root") ? "admin" : owner.equals(user) ? "owner" : "operator");

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.fulcrum.runtime.api.job.JobSnapshot;
 
 /**
  * The past of the local site, as its nodes have stored it. Implementations are thread-safe. No method blocks, and each
@@ -28,4 +29,7 @@ public interface Archive {
 
     /** Returns the nodes and programs as they were at a time, or shortly before. */
     CompletableFuture<ClusterSnapshot> snapshotAt(Instant time);
+
+    /** Returns the jobs that belong to {@link #snapshotAt} the same time. */
+    CompletableFuture<List<JobSnapshot>> jobsAt(Instant time);
 }

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.job.JobName;
 
 /**
  * Something that happened in the cluster, as a node has stored it.
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
  * @param detail what happened, as one line for people
  * @param warnings what a job that has moved may notice at its new home, if the reader may see this
  * @param job id of the job that the event is about as a whole; else empty, as always from release 0.2
+ * @param jobName that job, or else the job of {@code process}
  */
 public record ClusterEvent(
         OffsetDateTime time,
@@ -40,12 +42,14 @@ public record ClusterEvent(
         Result result,
         String detail,
         List<String> warnings,
-        String job) {
+        String job,
+        Optional<JobName> jobName) {
 
     /** Copies the warnings. The JSON of release 0.2 has none. */
     public ClusterEvent {
         warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
         job = Objects.requireNonNullElse(job, "");
+        jobName = Objects.requireNonNullElse(jobName, Optional.empty());
     }
 
     /** Returns {@link #detail}, followed by the warnings. */

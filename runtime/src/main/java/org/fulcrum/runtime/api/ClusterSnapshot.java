@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
  * @param policy policy of the cluster: what nodes may do automatically
  * @param sites the local site first, then the other known sites in order of priority
  * @param losses nodes that do not respond or have died, and that nobody has dismissed yet, newest first
+ * @param off nodes that are off for maintenance; they are not among the members
  */
 public record ClusterSnapshot(
         Instant takenAt,
@@ -31,7 +33,8 @@ public record ClusterSnapshot(
         List<Recommendation> recommendations,
         PolicySnapshot policy,
         List<SiteSnapshot> sites,
-        List<NodeLoss> losses) {
+        List<NodeLoss> losses,
+        List<OffNode> off) {
     /** Age of a host's news from which a home node counts its programs there as unreachable, in milliseconds. */
     private static final long SILENT_HOST_MILLIS = 10_000;
 
@@ -45,6 +48,21 @@ public record ClusterSnapshot(
         recommendations = List.copyOf(recommendations);
         sites = List.copyOf(sites);
         losses = List.copyOf(losses);
+        off = List.copyOf(Objects.requireNonNullElse(off, List.of()));
+    }
+
+    /** Creates a snapshot in which no node is off. */
+    public ClusterSnapshot(
+            Instant takenAt,
+            String self,
+            List<NodeSnapshot> nodes,
+            List<ProcessSnapshot> processes,
+            List<Activity> activities,
+            List<Recommendation> recommendations,
+            PolicySnapshot policy,
+            List<SiteSnapshot> sites,
+            List<NodeLoss> losses) {
+        this(takenAt, self, nodes, processes, activities, recommendations, policy, sites, losses, List.of());
     }
 
     /** Returns the node with this name. */

@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.job.JobName;
 
 /** Writes events as CSV and JSON. The console and {@code fulcrum events} both use this class. */
 public final class EventExport {
@@ -36,7 +37,9 @@ public final class EventExport {
             new Column("automatic", ClusterEvent::automatic),
             new Column("reason", ClusterEvent::reason),
             new Column("result", event -> event.result().word()),
-            new Column("detail", ClusterEvent::detailWithWarnings));
+            new Column("detail", ClusterEvent::detailWithWarnings),
+            new Column("job", event -> event.jobName().map(JobName::id).orElse(event.job())),
+            new Column("jobName", event -> event.jobName().map(JobName::name).orElse("")));
 
     private EventExport() {}
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 
@@ -38,7 +39,7 @@ public interface Jobs {
     /** Returns the jobs of one node that the user may see. */
     CompletableFuture<HomeJobs> ofNode(String node);
 
-    /** Checks whether a job can get a new home. */
+    /** Checks whether a job can get a new home. The node {@link MoveCost#STORAGE} stands for a hibernation. */
     CompletableFuture<Verdict> explain(JobKey job, Destination to);
 
     /** Gives a job a new home. */
@@ -47,8 +48,11 @@ public interface Jobs {
     /** Stores a job in the checkpoint directory. With {@code nohup}, the job loses the streams of its caller. */
     CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup);
 
-    /** Lets a stored job continue on the best node. */
-    CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles);
+    /** Lets a stored job continue on a node. A job of Slurm takes only {@link Destination.Best}. */
+    CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles);
+
+    /** Cancels the move or the handover of a job that has processes, and returns its target. */
+    CompletableFuture<String> cancel(JobKey job);
 
     /** Cancels the resume of a job on a node, and returns the name of that node. */
     CompletableFuture<String> cancelResume(String node, String id);
@@ -77,4 +81,12 @@ public interface Jobs {
      * @param subject as in {@code NodeNeed}
      */
     CompletableFuture<String> free(String node, String subject);
+
+    /**
+     * Returns Slurm's nodes and jobs. The asked node shares the answers of the controller among all consoles.
+     *
+     * @param asked a node of Slurm; all consoles must choose the same one
+     * @param node a node whose jobs are wanted completely; empty for all nodes
+     */
+    CompletableFuture<SlurmOverview> slurm(String asked, String node);
 }

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.api;
 
+import org.fulcrum.runtime.api.unit.ByteSize;
+
 /**
  * Cost of the latest move of a process.
  *
@@ -15,7 +17,7 @@ public record MoveCost(String from, String to, long bytes, double totalMillis, d
 
     /** Returns the move as the rest of a sentence about the process or the job. */
     public String describe() {
-        String figures = "%.1f MB, %.0f ms".formatted(bytes / 1e6, totalMillis);
+        String figures = "%s, %.0f ms".formatted(ByteSize.of(bytes), totalMillis);
         if (to.equals(STORAGE)) {
             return "is stored, and has left " + from + ": " + figures;
         }

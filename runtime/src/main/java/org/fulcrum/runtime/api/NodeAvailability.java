@@ -24,6 +24,9 @@ public record NodeAvailability(
     /** Max length of {@link #reason}, characters. */
     public static final int MAX_REASON_CHARS = 200;
 
+    /** The author of a state that nobody has ordered, such as the drain of a runtime that stops. */
+    public static final String ITSELF = "itself";
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss xxx");
 
     /** The states of a node. */
@@ -65,6 +68,11 @@ public record NodeAvailability(
     /** Returns whether the node accepts processes. */
     public boolean isOpen() {
         return state == State.OPEN;
+    }
+
+    /** Returns whether a person or Slurm has taken the node out of service. */
+    public boolean isClosedByOrder() {
+        return !isOpen() && !orderedBy.equals(ITSELF);
     }
 
     /** Returns whether the node is being drained or has been drained. */

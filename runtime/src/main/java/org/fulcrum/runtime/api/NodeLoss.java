@@ -3,6 +3,8 @@ package org.fulcrum.runtime.api;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import org.fulcrum.runtime.api.job.JobName;
 
 /**
  * A node that does not respond or has died, and the programs that depend on the node. A loss with lost programs stays
@@ -33,8 +35,19 @@ public record NodeLoss(
      * @param key home node and pid
      * @param user name of the owner; empty if unknown
      * @param command command line; empty if unknown
+     * @param job the job of the program; empty if it has none, as always from release 0.2
      */
-    public record Program(ProcessKey key, String user, String command) {}
+    public record Program(ProcessKey key, String user, String command, Optional<JobName> job) {
+        /** Accepts a missing job. */
+        public Program {
+            job = Objects.requireNonNullElse(job, Optional.empty());
+        }
+
+        /** Creates a program without a job. */
+        public Program(ProcessKey key, String user, String command) {
+            this(key, user, command, Optional.empty());
+        }
+    }
 
     /** Copies the lists. A node of release 0.1 sends no unreachable programs. */
     public NodeLoss {

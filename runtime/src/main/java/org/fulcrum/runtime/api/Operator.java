@@ -84,8 +84,8 @@ public interface Operator {
     CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order);
 
     /**
-     * Removes the death of a node from the snapshots of all members. Requires the role operator. The future may fail
-     * with {@link OperatorException}.
+     * Removes the death of a node, or a node that is off, from the snapshots of all members. Requires the role
+     * operator. The future may fail with {@link OperatorException}.
      */
     CompletableFuture<NodeLoss> dismissLoss(String node);
 
@@ -97,6 +97,9 @@ public interface Operator {
 
     /** Returns the queries and orders for whole jobs. */
     Jobs jobs();
+
+    /** Returns the queries and orders for rolling reboots. */
+    Reboots reboots();
 
     /** Returns the past of the local site. */
     Archive archive();

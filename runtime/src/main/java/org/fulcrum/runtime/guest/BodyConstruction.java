@@ -2,12 +2,12 @@ package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.guest.link.CommandQueue;
 import org.fulcrum.runtime.guest.running.GuestMail;
 import org.fulcrum.runtime.linux.body.Body;
@@ -234,8 +234,8 @@ final class BodyConstruction implements PrecopyReceiver.Target {
     @Override
     public void admit(long bytes) throws IOException {
         if (!promise.raise(bytes, () -> NodeMemory.availableBytes() - GuestBodies.SPARE_BYTES)) {
-            throw new IOException(String.format(
-                    Locale.ROOT, "the program now has %.0f MB, and this node has too little free memory", bytes / 1e6));
+            throw new IOException(
+                    "the program now has " + ByteSize.of(bytes) + ", and this node has too little free memory");
         }
         Objects.requireNonNull(group).admit(bytes);
     }

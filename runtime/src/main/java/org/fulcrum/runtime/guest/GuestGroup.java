@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.linux.measure.NodeMemory;
 import org.fulcrum.runtime.linux.proc.KernelText;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
@@ -145,9 +146,9 @@ final class GuestGroup implements AutoCloseable {
         if (field("oom_kill", "memory.events", "memory.oom_control") > 0) {
             LOG.warn(
                     LogEvent.GUEST_KILLED,
-                    "guest {} was killed for lack of memory; its limit was {} MB",
+                    "guest {} was killed for lack of memory; its limit was {}",
                     guest,
-                    limitBytes / 1_000_000);
+                    ByteSize.of(limitBytes));
         }
     }
 

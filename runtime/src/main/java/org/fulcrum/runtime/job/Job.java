@@ -50,6 +50,11 @@ public record Job(
         return isOfSlurm() ? id + " (" + SLURM_PREFIX + slurmId + ")" : id;
     }
 
+    /** Returns the name of a job for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */
+    public static String title(String slurmId, String name) {
+        return slurmId.isEmpty() ? name : (SLURM_PREFIX + slurmId + " " + name).strip();
+    }
+
     /** Returns this job as its next home sees it before the job has processes there. */
     public Job atNextHome() {
         return new Job(id, name, command, uid, user, startedMillis, epoch + 1, 0, 0, 0, slurmId);

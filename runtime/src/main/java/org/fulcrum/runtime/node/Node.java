@@ -274,7 +274,7 @@ public final class Node implements AutoCloseable {
             engine.onEndedMove(archive::moveEnded);
             InetSocketAddress streamPort = new InetSocketAddress(
                     config.bindAddress(), opened.streamPort().port());
-            NodeReboots reboots = new NodeReboots(membership, liveConfig, nodeDrain, slurm.watch());
+            NodeReboots reboots = new NodeReboots(membership, liveConfig, nodeDrain, slurm.watch(), archive);
             NodeJobs jobs = new NodeJobs(
                     new NodeJobs.Parts(
                             membership,
@@ -325,7 +325,7 @@ public final class Node implements AutoCloseable {
                         archive.ownReportChanged(report);
                         heapTrimmer.trimIfGrown();
                     });
-            archive.start();
+            archive.start(jobs.forArchive());
             jobs.start();
             nodeDrain.start();
             placement.start();

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.input.file.InvalidFileException;
@@ -48,7 +49,7 @@ public final class AvailabilityFile {
             return new NodeAvailability(
                     NodeAvailability.State.CORDONED,
                     "its saved availability cannot be read: " + unreadable.getMessage(),
-                    "itself",
+                    NodeAvailability.ITSELF,
                     Instant.ofEpochMilli(System.currentTimeMillis()),
                     0,
                     List.of());
@@ -82,7 +83,11 @@ public final class AvailabilityFile {
                     .map(how -> new JobDrainOrder(
                             how.value().strip().equalsIgnoreCase("nohup"),
                             deadline,
-                            lines.get("hibernate").isPresent()));
+                            lines.get("hibernate").isPresent(),
+                            lines.get("freed")
+                                    .map(list -> Set.copyOf(
+                                            List.of(list.value().strip().split(",", -1))))
+                                    .orElse(Set.of())));
         } catch (InvalidFileException unreadable) {
             return Optional.empty();
         }
@@ -94,6 +99,9 @@ public final class AvailabilityFile {
         jobs.ifPresent(order -> properties.setProperty("jobs", order.nohup() ? "nohup" : "yes"));
         jobs.flatMap(JobDrainOrder::deadline).ifPresent(time -> properties.setProperty("deadline", time.toString()));
         jobs.filter(JobDrainOrder::hibernates).ifPresent(_ -> properties.setProperty("hibernate", "yes"));
+        jobs.map(JobDrainOrder::freed)
+                .filter(freed -> !freed.isEmpty())
+                .ifPresent(freed -> properties.setProperty("freed", String.join(",", freed)));
         properties.setProperty("state", availability.state().name());
         properties.setProperty("reason", availability.reason());
         properties.setProperty("by", availability.orderedBy());

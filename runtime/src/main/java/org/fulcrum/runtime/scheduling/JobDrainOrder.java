@@ -1,13 +1,50 @@
 package org.fulcrum.runtime.scheduling;
 
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.fulcrum.runtime.api.OperatorException;
 
 /**
  * The options of a drain that gives all jobs new homes.
  *
- * @param nohup frees the jobs from their terminals and pipes on this node
+ * @param nohup frees all jobs from their terminals and pipes on this node
  * @param deadline time at which the machine will be switched off
  * @param hibernates stores the jobs for which no node has room
+ * @param freed the jobs that an operator has freed singly, by the subjects of their needs
  */
-public record JobDrainOrder(boolean nohup, Optional<Instant> deadline, boolean hibernates) {}
+public record JobDrainOrder(boolean nohup, Optional<Instant> deadline, boolean hibernates, Set<String> freed) {
+    private static final int MAX_FREED = 4096;
+    private static final Pattern SUBJECT = Pattern.compile("[^\\s,]{1,100}");
+
+    /** Copies the set. */
+    public JobDrainOrder {
+        freed = Set.copyOf(freed);
+    }
+
+    /** Creates an order that frees no single job. */
+    public JobDrainOrder(boolean nohup, Optional<Instant> deadline, boolean hibernates) {
+        this(nohup, deadline, hibernates, Set.of());
+    }
+
+    /** Returns whether a job may lose its terminal and its pipes. */
+    public boolean frees(String subject) {
+        return nohup || freed.contains(subject);
+    }
+
+    JobDrainOrder withFreed(String subject) throws OperatorException {
+        if (!SUBJECT.matcher(subject).matches()) {
+            throw new OperatorException("bad-request", "name the job by its id, or as NODE:PID");
+        }
+        if (freed.size() >= MAX_FREED) {
+            throw new OperatorException(
+                    "bad-request",
+                    "at most " + MAX_FREED + " jobs can be freed singly; use `fulcrum drain --jobs --nohup`");
+        }
+        Set<String> more = new HashSet<>(freed);
+        more.add(subject);
+        return new JobDrainOrder(nohup, deadline, hibernates, more);
+    }
+}

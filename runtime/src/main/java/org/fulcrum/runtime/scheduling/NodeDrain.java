@@ -167,12 +167,7 @@ public final class NodeDrain implements AutoCloseable {
                 new NodeAvailability(
                         State.DRAINING, reason, by, now, targets.programsHere().size(), List.of());
         };
-        try {
-            file.write(next, jobs);
-        } catch (IOException e) {
-            throw new OperatorException(
-                    "not-kept", "node " + inputs.self() + " cannot save its new availability: " + e.getMessage());
-        }
+        save(next, jobs);
         LOG.info(LogEvent.NODE_AVAILABILITY, "{} ordered {}: this node is now {}", by, order, next.describe());
         attempts.values().removeIf(attempt -> !attempt.inProgress);
         jobOrder = jobs;
@@ -181,6 +176,25 @@ public final class NodeDrain implements AutoCloseable {
         planned.clear();
         setAvailability(next);
         return next;
+    }
+
+    /** Lets the drain of the jobs free one job from its terminal and its pipes. */
+    public synchronized void free(String subject) throws OperatorException {
+        Optional<JobDrainOrder> next = Optional.of(jobOrder.filter(_ -> !stopping)
+                .orElseThrow(
+                        () -> new OperatorException("not-drained", inputs.self() + " is not being drained of its jobs"))
+                .withFreed(subject));
+        save(availability, next);
+        jobOrder = next;
+    }
+
+    private void save(NodeAvailability next, Optional<JobDrainOrder> jobs) throws OperatorException {
+        try {
+            file.write(next, jobs);
+        } catch (IOException e) {
+            throw new OperatorException(
+                    "not-kept", "node " + inputs.self() + " cannot save its new availability: " + e.getMessage());
+        }
     }
 
     /**
@@ -197,7 +211,7 @@ public final class NodeDrain implements AutoCloseable {
             setAvailability(new NodeAvailability(
                     State.DRAINING,
                     "its runtime stops",
-                    "itself",
+                    NodeAvailability.ITSELF,
                     Instant.ofEpochMilli(System.currentTimeMillis()),
                     programsToMove().size(),
                     List.of()));

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 
@@ -60,7 +61,7 @@ public final class SlurmController {
 
     /** Returns the name that Slurm has for a node of Fulcrum: the part before the first dot. */
     public static String slurmName(String node) {
-        return node.split("\\.", 2)[0];
+        return SlurmOverview.slurmName(node);
     }
 
     /** Returns the state of a node; empty if Slurm has no such node. */

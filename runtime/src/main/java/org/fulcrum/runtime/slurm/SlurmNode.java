@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.slurm;
 
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
@@ -38,6 +40,7 @@ public record SlurmNode(
             Set.of("NOT_RESPONDING", "POWERED_DOWN", "POWERING_DOWN", "FUTURE", "UNKNOWN");
     private static final Set<String> REBOOT = Set.of("REBOOT", "REBOOT_REQUESTED", "REBOOT_ISSUED");
     private static final Set<String> POWER_DOWN = Set.of("POWER_DOWN", "POWERING_DOWN");
+    private static final Set<String> BASE = Set.of("IDLE", "MIXED", "ALLOCATED", "DOWN", "FUTURE", "UNKNOWN");
     private static final Pattern REASON = Pattern.compile(" Reason=(.*?)( \\[\\S+@\\S+]|$)");
 
     /** Reads a line of {@code scontrol --oneliner show node}. */
@@ -77,6 +80,15 @@ public record SlurmNode(
                 .splitAsStream(text)
                 .filter(word -> !word.isEmpty())
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the base state and then the flags, such as {@code mixed+drain}. */
+    public String describeState() {
+        return states.stream()
+                .sorted(Comparator.comparing((String state) -> !BASE.contains(state))
+                        .thenComparing(state -> state))
+                .collect(Collectors.joining("+"))
+                .toLowerCase(Locale.ROOT);
     }
 
     /** Returns whether an administrator or a failure has taken the node out of service. */

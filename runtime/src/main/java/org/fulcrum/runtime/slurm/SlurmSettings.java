@@ -7,6 +7,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,6 +49,11 @@ public record SlurmSettings(Map<String, String> values) {
                 .filter(entry -> entry.getKey().matches(key + "(\\[\\d+])?"))
                 .map(Map.Entry::getValue)
                 .toList();
+    }
+
+    /** Returns whether {@code PrivateData} hides {@code jobs} or {@code nodes} from ordinary users. */
+    public boolean hides(String subject) {
+        return SlurmNode.words(get("PrivateData").toLowerCase(Locale.ROOT)).contains(subject);
     }
 
     /** Returns whether a job that starts again appends to its output, unless the job asks for something else. */

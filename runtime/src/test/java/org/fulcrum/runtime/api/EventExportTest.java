@@ -9,6 +9,7 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.job.JobName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,15 +31,16 @@ class EventExportTest {
                 ClusterEvent.Result.DONE,
                 "moved",
                 List.of(),
-                ""));
+                "",
+                Optional.of(new JobName("j-a", "slurm/12 render", "bash"))));
     }
 
     @Test
     void csvHasHeaderZoneAndQuotes() {
         assertEquals(
-                "time,kind,node,to,process,command,user,askedBy,automatic,reason,result,detail\r\n"
+                "time,kind,node,to,process,command,user,askedBy,automatic,reason,result,detail,job,jobName\r\n"
                         + "2026-03-01T12:00:00.000+01:00,move,n1,n2,n1:7,\"echo \"\"a\"\",b\\nc\",ann,root@n1,false,,"
-                        + "done,moved\r\n",
+                        + "done,moved,j-a,slurm/12 render\r\n",
                 EventExport.csv(moveOf("echo \"a\",b\nc")));
     }
 

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -28,6 +30,8 @@ import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.api.connection.ConsoleKey;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.ssh.SshConnection;
 import org.fulcrum.runtime.security.Role;
@@ -207,6 +211,15 @@ class ConsoleRolesTest {
                 assertEquals("ok", send(console, line.split(" ")[0]), line);
             }
             assertEquals("unknown-process", send(console, "migrate-nothing"));
+            assertEquals(RebootProgress.NONE, console.reboots().latest().get());
+            List<String> many = IntStream.range(0, RebootOrder.MAX_NODES)
+                    .mapToObj(number -> "compute-node-" + number)
+                    .toList();
+            assertTrue(console.reboots()
+                    .problems(new RebootOrder(many, 1, false, ""))
+                    .get()
+                    .toString()
+                    .contains("compute-node-0"));
             assertEquals("unknown-loss", send(console, "dismiss"));
             assertEquals("job --of other", storedCommand(console, "other"));
             assertEquals(

@@ -167,7 +167,7 @@ class VerbsTest {
     void explainPrintsMemorySizeAndPause() {
         SmallCluster.Said result = cluster.verb("n2", "explain", "n1:100", "n2");
         assertEquals(0, result.status(), result::err);
-        assertTrue(result.out().contains("can move: 1 MB, pause about 13 ms"), result::out);
+        assertTrue(result.out().contains("can move: 977 KiB, pause about 13 ms"), result::out);
     }
 
     @Test

@@ -144,7 +144,7 @@ class NodeDrainTest {
         DrainPlan plan = new DrainPreview(inputs, engine, moveOrders).plan();
         assertTrue(plan.departures().isEmpty());
         assertEquals(
-                "no node that accepts it has a recent report and enough free memory for its 17 MB",
+                "no node that accepts it has a recent report and enough free memory for its 16.0 MiB",
                 plan.blocked().getFirst().reason());
     }
 
@@ -344,5 +344,20 @@ class NodeDrainTest {
 
         assertEquals(3, drain.availability().remaining());
         assertEquals(List.of("job j-c: uses a GPU"), drain.availability().stuck());
+    }
+
+    @Test
+    void freedJobStaysFreedAfterRestartOfTheRuntime() throws Exception {
+        NodeDrain drain = newDrain();
+        assertEquals(
+                "not-drained",
+                assertThrows(OperatorException.class, () -> drain.free("j-a")).code());
+        drain.changeAvailability(
+                Order.DRAIN, "", "root@n1", Optional.of(new JobDrainOrder(false, Optional.empty(), false)));
+        drain.free("j-a");
+        drain.free("n1:7");
+        drain.close();
+
+        assertEquals(Set.of("j-a", "n1:7"), newDrain().jobOrder().orElseThrow().freed());
     }
 }

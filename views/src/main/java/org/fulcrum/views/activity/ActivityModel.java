@@ -64,16 +64,16 @@ public final class ActivityModel {
     /** The names of the programs and jobs that have moved, by the key of their row. They may have ended since. */
     private final Map<String, String> names = new HashMap<>();
 
+    private final EndedMoves ended = new EndedMoves();
     private final GuestVisits visits = new GuestVisits();
 
     /** Returns one row per move, guest of another site and death, newest first. Repeated failures share a row. */
     public List<Row> rows(SnapshotIndex cluster) {
         ClusterSnapshot snapshot = cluster.snapshot();
-        Map<Object, List<Activity>> alike = snapshot.activities().stream()
+        List<Activity> all = ended.with(snapshot);
+        Map<Object, List<Activity>> alike = all.stream()
                 .collect(Collectors.groupingBy(ActivityModel::likeness, LinkedHashMap::new, Collectors.toList()));
-        names.keySet()
-                .retainAll(
-                        snapshot.activities().stream().map(ActivityModel::key).collect(Collectors.toSet()));
+        names.keySet().retainAll(all.stream().map(EndedMoves::key).collect(Collectors.toSet()));
         return Stream.of(
                         alike.values().stream().map(moves -> row(moves.getFirst(), moves.size(), cluster)),
                         visits.update(cluster).stream().map(change -> row(change, cluster)),
@@ -83,15 +83,11 @@ public final class ActivityModel {
                 .toList();
     }
 
-    private static String key(Activity move) {
-        return move.process().home() + "#" + move.id();
-    }
-
     private static Object likeness(Activity move) {
         return move.result()
                 .filter(result -> !result.succeeded())
                 .<Object>map(result -> List.of(move.process(), NodeWords.withoutNumbers(result.describe())))
-                .orElse(key(move));
+                .orElse(EndedMoves.key(move));
     }
 
     private static Row row(GuestVisits.Change change, SnapshotIndex cluster) {
@@ -127,20 +123,28 @@ public final class ActivityModel {
         Optional<ProcessSnapshot> program = cluster.snapshot().process(move.process());
         Optional<JobEntry> job = move.job().flatMap(cluster.jobs()::job);
         Optional<String> lostWith = Optional.ofNullable(cluster.lostPrograms().get(move.process()));
-        job.map(JobEntry::shortName)
+        move.job()
+                .flatMap(cluster.jobs()::shortName)
                 .or(() -> program.filter(_ -> move.job().isEmpty())
-                        .map(p -> Formats.shortCommand(p.command(), COMMAND_CHARACTERS)))
+                        .map(p -> Formats.shortCommand(p.command(), COMMAND_CHARACTERS)
+                                + cluster.jobs()
+                                        .of(p.key())
+                                        .filter(own -> !own.job().name().isEmpty())
+                                        .map(own -> " of " + own.shortName())
+                                        .orElse("")))
                 .filter(name -> !name.isBlank())
-                .ifPresent(name -> names.put(key(move), name + "  "));
+                .filter(_ ->
+                        move.job().isPresent() || move.result().isEmpty() || !names.containsKey(EndedMoves.key(move)))
+                .ifPresent(name -> names.put(EndedMoves.key(move), name + "  "));
         boolean stillRuns =
                 move.job().isPresent() ? job.filter(JobEntry::hasEnded).isEmpty() : program.isPresent();
         return new Row(
-                key(move),
+                EndedMoves.key(move),
                 lostWith.isPresent() ? State.LOST : state(move.result(), stillRuns),
-                names.getOrDefault(key(move), "")
+                names.getOrDefault(EndedMoves.key(move), "")
                         + move.job()
-                                .filter(_ -> job.isEmpty())
-                                .orElse(job.isPresent() ? "" : move.process().toString()),
+                                .map(id -> names.containsKey(EndedMoves.key(move)) ? "" : "job " + id)
+                                .orElse(move.process().toString()),
                 move.from() + " → " + move.to(),
                 move.result().isPresent() ? 1 : MoveProgress.fraction(move),
                 (count > 1 ? count + " times " : "")

@@ -26,7 +26,7 @@ import org.kordamp.ikonli.javafx.FontIcon;
 /** List of the moves that are in progress or have recently ended, and of the deaths of nodes. */
 public final class ActivityView extends VBox {
     private static final double ROW_HEIGHT = 24;
-    private static final double FRAME_HEIGHT = 34;
+    private static final double FRAME_HEIGHT = 30;
 
     private final ListView<Row> list = new ListView<>();
     private final ActivityModel model = new ActivityModel();
@@ -34,6 +34,8 @@ public final class ActivityView extends VBox {
     private final Label title = Controls.label("section-title", "Activity");
     private final Label hint = Controls.label(
             "drag-hint", "Drag a job or a program onto another node to move it. F1 explains the colours and keys.");
+    private final Label emptyText = Controls.label("caption", "No moves yet.");
+    private int visibleRows = 1;
     private List<Object> shownContent = List.of();
 
     /** Creates an empty list. */
@@ -44,13 +46,13 @@ public final class ActivityView extends VBox {
         list.setId("activity-list");
         list.setCellFactory(view -> new RowCell());
         list.setFixedCellSize(ROW_HEIGHT);
-        Label emptyText = Controls.label("placeholder-text", "No moves yet.");
-        list.setPlaceholder(emptyText);
+        Controls.collapseWhenHidden(list, emptyText);
         list.setAccessibleText("moves, newest first");
         VBox.setVgrow(list, Priority.ALWAYS);
 
         hint.setId("drag-hint");
-        getChildren().addAll(Controls.row(title, Controls.space(), hint), list);
+        getChildren().addAll(Controls.row(title, emptyText, Controls.space(), hint), list);
+        fold();
     }
 
     /** Shows or hides the hint that chips can be dragged. */
@@ -58,9 +60,17 @@ public final class ActivityView extends VBox {
         hint.setVisible(isWanted);
     }
 
-    /** Sets the number of rows that are visible without scrolling. */
+    /** Sets the max number of rows that are visible without scrolling. */
     public void setVisibleRows(int count) {
-        setMinHeight(FRAME_HEIGHT + count * ROW_HEIGHT);
+        visibleRows = count;
+        fold();
+    }
+
+    /** Leaves only the title while the list is empty. */
+    private void fold() {
+        list.setVisible(!rows.isEmpty());
+        emptyText.setVisible(rows.isEmpty());
+        setMinHeight(FRAME_HEIGHT + (rows.isEmpty() ? 0 : visibleRows * ROW_HEIGHT));
         setPrefHeight(getMinHeight());
     }
 
@@ -94,6 +104,7 @@ public final class ActivityView extends VBox {
                     .findFirst()
                     .ifPresent(list.getSelectionModel()::select);
         }
+        fold();
         long running = latest.stream()
                 .filter(row -> row.state() == ActivityModel.State.RUNNING)
                 .count();
@@ -102,7 +113,7 @@ public final class ActivityView extends VBox {
 
     private static final class RowCell extends ListCell<Row> {
         private final FontIcon icon = new FontIcon(Feather.REFRESH_CW);
-        private final Label process = column(280, "figure");
+        private final Label process = column(420, "figure");
         private final Label route = column(140, "figure");
         private final ProgressBar progress = new ProgressBar();
         private final Label detail = column(200, "figure");

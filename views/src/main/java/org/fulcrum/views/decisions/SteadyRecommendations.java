@@ -68,10 +68,13 @@ public final class SteadyRecommendations {
     }
 
     private void refresh(SnapshotIndex latest, long now) {
-        boolean changed = entries.values().removeIf(entry -> now - entry.sinceMillis() >= MIN_SHOWN_MILLIS);
+        boolean changed = entries.values()
+                .removeIf(entry ->
+                        now - entry.sinceMillis() >= MIN_SHOWN_MILLIS || isMade(latest, entry.recommendation()));
         for (Recommendation offer : current.values()) {
             boolean worthwhile = offer.gainSeconds() < 0 || offer.gainSeconds() >= MIN_GAIN_SECONDS;
             if (worthwhile
+                    && !isMade(latest, offer)
                     && !entries.containsKey(offer.process())
                     && obstacle(latest, offer).isEmpty()) {
                 String command = latest.snapshot()
@@ -90,6 +93,18 @@ public final class SteadyRecommendations {
                     .sorted(BY_NODE_AND_PROCESS)
                     .toList();
         }
+    }
+
+    /** Returns whether the program is on the target, or on its way there. */
+    private static boolean isMade(SnapshotIndex latest, Recommendation move) {
+        return latest.snapshot()
+                        .process(move.process())
+                        .filter(program -> program.node().equals(move.to()))
+                        .isPresent()
+                || latest.snapshot().activities().stream()
+                        .anyMatch(running -> running.result().isEmpty()
+                                && running.process().equals(move.process())
+                                && running.to().equals(move.to()));
     }
 
     /** Returns the recommendations to show, sorted by the node that the program would leave. */

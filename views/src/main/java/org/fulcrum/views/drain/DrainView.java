@@ -5,9 +5,7 @@ import javafx.geometry.Pos;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
 import javafx.scene.control.TextField;
-import javafx.scene.control.TextFormatter;
 import javafx.scene.layout.HBox;
-import javafx.scene.layout.Priority;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.views.kit.AvailabilityBadge;
 import org.fulcrum.views.kit.Controls;
@@ -22,7 +20,6 @@ import org.kordamp.ikonli.javafx.FontIcon;
  * start or stop the drain.
  */
 public final class DrainView extends PlanView {
-    private static final double WIDTH = 700;
 
     private final DrainModel model;
     private final DrainController controller;
@@ -32,7 +29,7 @@ public final class DrainView extends PlanView {
     private final ProgramTable programs = new ProgramTable();
     private final BlockedProgramList blockedPrograms = new BlockedProgramList();
     private final Label reasonLabel = new Label("Reason");
-    private final TextField reason = new TextField();
+    private final TextField reason = reasonField(NodeAvailability.MAX_REASON_CHARS);
     private final HBox reasonRow = new HBox(12, reasonLabel, reason);
     private final Button refreshButton =
             Controls.iconButton("drain-again", new FontIcon(Feather.REFRESH_CW), "Ask for the plan again");
@@ -45,7 +42,7 @@ public final class DrainView extends PlanView {
         prepareReason();
         prepareButtons();
         layOut(
-                WIDTH,
+                WIDE,
                 header(badge),
                 stateDescription,
                 headline,
@@ -61,13 +58,8 @@ public final class DrainView extends PlanView {
     }
 
     private void prepareReason() {
-        reason.setId("drain-reason");
-        reason.setPromptText("for example: new memory");
-        reason.setTextFormatter(new TextFormatter<>(
-                change -> change.getControlNewText().length() <= NodeAvailability.MAX_REASON_CHARS ? change : null));
-        reason.setOnAction(event -> controller.confirm(reason.getText()));
         reasonLabel.setLabelFor(reason);
-        HBox.setHgrow(reason, Priority.ALWAYS);
+
         reasonRow.setAlignment(Pos.CENTER_LEFT);
     }
 
@@ -78,18 +70,14 @@ public final class DrainView extends PlanView {
         confirm.setOnAction(event -> controller.confirm(reason.getText()));
     }
 
-    /**
-     * Clears the text field for the reason. Sets the keyboard focus to that field if a reason is needed, otherwise to
-     * the Close button.
-     */
     @Override
-    protected void setInitialFocus() {
+    protected void reset() {
         reason.clear();
-        if (model.stage().asksForReason()) {
-            reason.requestFocus();
-        } else {
-            close.requestFocus();
-        }
+    }
+
+    @Override
+    protected void takeFocus() {
+        (model.stage().asksForReason() ? reason : close).requestFocus();
     }
 
     @Override

@@ -26,6 +26,9 @@ record EventFilter(String text, Optional<ClusterEvent.Kind> kind, Instant since)
                                 event.node(),
                                 event.to(),
                                 event.process().map(Object::toString).orElse(""),
+                                event.jobName()
+                                        .map(job -> job.id() + " " + job.name())
+                                        .orElse(""),
                                 event.command(),
                                 event.user(),
                                 EventText.askedBy(event),

@@ -1,7 +1,9 @@
 package org.fulcrum.views.events;
 
 import java.time.ZoneId;
+import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.decisions.ReasonText;
 import org.fulcrum.views.kit.data.Formats;
@@ -19,12 +21,35 @@ public final class EventText {
         if (event.to().isEmpty()) {
             return event.node().isEmpty() ? "all" : PlainText.of(event.node());
         }
+        // A resume is recorded by its target.
+        boolean isResume = !event.job().isEmpty()
+                && event.result() == ClusterEvent.Result.DONE
+                && event.to().equals(event.node());
         return PlainText.of(
-                event.kind() == ClusterEvent.Kind.SITE ? "site " + event.to() : event.node() + " → " + event.to());
+                event.kind() == ClusterEvent.Kind.SITE
+                        ? "site " + event.to()
+                        : (isResume ? MoveCost.STORAGE : event.node()) + " → " + event.to());
+    }
+
+    /** Returns the job of an event with its user. An event of release 0.2 names none. */
+    static Optional<String> job(ClusterEvent event) {
+        return event.jobName().map(job -> Formats.jobOf(Formats.job(job.name(), job.command()), event.user()));
+    }
+
+    /** Returns the job that an event is about, or else its program. */
+    private static String program(ClusterEvent event) {
+        if (!event.job().isEmpty() && event.jobName().isPresent()) {
+            return job(event).orElseThrow();
+        }
+        return process(event)
+                + job(event)
+                        .filter(_ -> !event.jobName().orElseThrow().name().isEmpty())
+                        .map(job -> "  of " + job)
+                        .orElse("");
     }
 
     /** Returns the short command and the key of the program; empty if the event is about no program. */
-    private static String program(ClusterEvent event) {
+    private static String process(ClusterEvent event) {
         String key =
                 event.process().map(process -> PlainText.of(process.toString())).orElse("");
         return event.command().isBlank()
@@ -34,7 +59,9 @@ public final class EventText {
 
     /** Returns the program of an event. For an event about no program, returns what happened. */
     static String subject(ClusterEvent event) {
-        return event.process().isPresent() ? program(event) : PlainText.of(event.detail());
+        return event.process().isPresent() || event.jobName().isPresent()
+                ? program(event)
+                : PlainText.of(event.detail());
     }
 
     /** Returns what happened, without repeating the result. */
@@ -76,7 +103,14 @@ public final class EventText {
                 + event.result().word()
                 + (event.detail().isEmpty() ? "" : ": " + detail(event))
                 + "\n"
-                + (part("Program", event.process().map(key -> key + " ").orElse("") + event.command())
+                + (part(
+                                        "Job",
+                                        event.jobName()
+                                                .map(job -> (job.id() + " " + job.name()))
+                                                .orElse(""))
+                                + part(
+                                        "Program",
+                                        event.process().map(key -> key + " ").orElse("") + event.command())
                                 + part("Owner", event.user())
                                 + part("Asked by", askedBy(event))
                                 + part("Reason", reason(event)))

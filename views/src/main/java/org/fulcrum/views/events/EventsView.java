@@ -53,7 +53,7 @@ public final class EventsView extends VBox implements Screen {
             int choice) {}
 
     private final SteadyTable<ClusterEvent> table = new SteadyTable<>("event-table", EventText::mark);
-    private final FilterField filter = new FilterField("event-filter", "Node, program, person or reason", table);
+    private final FilterField filter = new FilterField("event-filter", "Node, job, program, person or reason", table);
     private final ComboBox<Option<Optional<ClusterEvent.Kind>>> kind = new ComboBox<>();
     private final ComboBox<Option<Duration>> period = new ComboBox<>();
     private final Label count = Controls.label("caption");
@@ -100,7 +100,7 @@ public final class EventsView extends VBox implements Screen {
                 .setMaxWidth(230);
         table.addColumn("Kind", 62, event -> event.kind().word());
         table.addColumn("Node", 110, EventText::node);
-        table.addWideColumn("Program or event", 170, EventText::subject);
+        table.addWideColumn("Job, program or event", 220, EventText::subject);
         table.addColumn("Asked by", 150, EventText::askedBy);
         table.addWideColumn("Reason", 144, EventText::reason);
         table.addColumn(

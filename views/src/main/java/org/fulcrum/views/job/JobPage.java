@@ -76,7 +76,7 @@ public final class JobPage extends ModalLayer {
         zone = clock.getZone();
         log = new EventLog(operator.archive(), Archive.EVENT_AGE, clock, fxThread, this::showMoves);
         signal = new SignalMenu(choice -> shown.ifPresent(job -> choice.send(job, operator.jobs(), notices, fxThread)));
-        storage = new StorageButtons(operator, notices, fxThread);
+        storage = new StorageButtons(commands);
         newHome = Controls.button("job-new-home", "New home…", () -> {
             close();
             shown.ifPresent(job -> commands.chooseHome(job.id()));
@@ -128,7 +128,7 @@ public final class JobPage extends ModalLayer {
         }
 
         state.setId("job-state");
-        state.setMinWidth(USE_PREF_SIZE);
+        title.setMinWidth(USE_PREF_SIZE);
         Controls.collapseWhenHidden(obstacle, warnings, newHome);
         page.setId("job-page");
         page.getStyleClass().add("job-page");
@@ -213,7 +213,7 @@ public final class JobPage extends ModalLayer {
         newHome.setVisible(!job.isStored());
         signal.setDisable(newHome.isDisable());
         storage.setDisable(newHome.isDisable());
-        storage.show(job, move);
+        storage.show(job, move.isPresent() || job.isMoving());
         showMembers(job, cluster.snapshot());
         log.refreshIfDue();
         showMoves();

@@ -9,14 +9,17 @@ import javafx.scene.Node;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
 import javafx.scene.control.Tooltip;
+import javafx.scene.input.MouseEvent;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.Region;
+import javafx.util.Duration;
 import org.kordamp.ikonli.javafx.FontIcon;
 
 /** Creates and prepares simple controls. */
 public final class Controls {
     private static final double TOOLTIP_WIDTH = 520;
+    private static final Duration TERM_DELAY = Duration.millis(150);
 
     private Controls() {}
 
@@ -99,5 +102,26 @@ public final class Controls {
     /** Makes controls take no space while they are hidden. */
     public static void collapseWhenHidden(Node... nodes) {
         List.of(nodes).forEach(node -> node.managedProperty().bind(node.visibleProperty()));
+    }
+
+    /**
+     * Returns a label for one of Fulcrum's own words. A dotted line invites the user to point at it for the
+     * explanation.
+     */
+    public static Label term(String text, String explanation) {
+        Label label = label("caption", text);
+        label.getStyleClass().add("term");
+        label.setAccessibleHelp(explanation);
+        // Most terms are never pointed at, and a map has many of them.
+        label.setOnMouseEntered(event -> {
+            if (label.getTooltip() == null) {
+                Tooltip tooltip = tooltip(explanation);
+                tooltip.setShowDelay(TERM_DELAY);
+                tooltip.setShowDuration(Duration.INDEFINITE);
+                label.setTooltip(tooltip);
+            }
+        });
+        label.setOnMouseMoved(MouseEvent::consume); // otherwise the tooltip of a parent wins
+        return label;
     }
 }

@@ -22,11 +22,13 @@ public final class LoadBar extends Region {
     private static final double WIDTH = 100;
 
     private final Region fill = new Region();
+    private final Region allocation = new Region();
     private final Region mark = new Region();
     private final double fullValue;
     private final double highThreshold;
     private final double overThreshold;
     private double value;
+    private double allocated;
 
     /**
      * Creates a bar with the value 0.
@@ -45,7 +47,9 @@ public final class LoadBar extends Region {
         mark.setVisible(overThreshold < fullValue);
         fill.setManaged(false);
         mark.setManaged(false);
-        getChildren().addAll(fill, mark);
+        allocation.getStyleClass().add("allocation");
+        allocation.setManaged(false);
+        getChildren().addAll(allocation, fill, mark);
     }
 
     /**
@@ -69,6 +73,12 @@ public final class LoadBar extends Region {
         requestLayout();
     }
 
+    /** Shows behind the value how much Slurm has allocated. */
+    public void showAllocated(double part) {
+        allocated = part;
+        requestLayout();
+    }
+
     /** Returns the shown value. */
     public double value() {
         return value;
@@ -85,6 +95,8 @@ public final class LoadBar extends Region {
         double width = getWidth() - in.getLeft() - in.getRight();
         double height = getHeight() - in.getTop() - in.getBottom();
         double filledFraction = fullValue <= 0 ? 0 : Math.min(1, value / fullValue);
+        allocation.resizeRelocate(
+                in.getLeft(), in.getTop(), snapSizeX(width * Math.min(1, allocated / fullValue)), height);
         fill.resizeRelocate(in.getLeft(), in.getTop(), snapSizeX(width * filledFraction), height);
         mark.resizeRelocate(snapPositionX(in.getLeft() + width * overThreshold / fullValue), 0, 1, getHeight());
     }

@@ -33,7 +33,8 @@ public enum Theme {
                         sheet("fulcrum.css"),
                         sheet("overview.css"),
                         sheet("screens.css"),
-                        sheet("panes.css"));
+                        sheet("panes.css"),
+                        sheet("maintenance.css"));
     }
 
     /** Returns the other theme. */

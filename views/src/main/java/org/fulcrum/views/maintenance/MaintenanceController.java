@@ -3,6 +3,7 @@ package org.fulcrum.views.maintenance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -29,6 +30,8 @@ public final class MaintenanceController extends PlanController {
 
     private boolean isAsking;
     private long askedMillis;
+    private boolean hasAskedForPlan;
+    private OptionalLong deadlineMillis = OptionalLong.empty();
 
     /** Creates a controller for one pane. {@code clockMillis} is a monotonic clock. */
     public MaintenanceController(
@@ -48,6 +51,8 @@ public final class MaintenanceController extends PlanController {
     /** Opens the pane for a node. */
     public void open(String node) {
         model.open(node);
+        hasAskedForPlan = false;
+        deadlineMillis = OptionalLong.empty();
         askAgain();
     }
 
@@ -77,7 +82,8 @@ public final class MaintenanceController extends PlanController {
                     isAsking = false;
                     boolean wasPlanning = model.stage() == MaintenanceModel.Stage.PLANNING;
                     model.stateReceived(state);
-                    if (!wasPlanning && !state.ordered()) {
+                    // During a drain, the plan has the times of the jobs, and knows whether they lack room.
+                    if (state.ordered() ? !hasAskedForPlan && !state.needs().isEmpty() : !wasPlanning) {
                         requestPlan();
                     }
                 },
@@ -88,6 +94,7 @@ public final class MaintenanceController extends PlanController {
     }
 
     void requestPlan() {
+        hasAskedForPlan = true;
         model.subject().ifPresent(node -> {
             model.plan(Optional.empty());
             deliver(
@@ -125,6 +132,28 @@ public final class MaintenanceController extends PlanController {
         if (model.stage() != MaintenanceModel.Stage.PLANNING) {
             return;
         }
+        deadlineMillis = deadline.isZero()
+                ? OptionalLong.empty()
+                : OptionalLong.of(clockMillis.getAsLong() + deadline.toMillis());
+        order(reason, deadline);
+    }
+
+    /** Stores the jobs without room: from the start, or in the drain that is ordered. */
+    void storeJobs() {
+        if (model.stage() == MaintenanceModel.Stage.PLANNING) {
+            chooseHibernation(true);
+            return;
+        }
+        model.hibernates(true);
+        order(
+                model.orderedReason(),
+                deadlineMillis.stream()
+                        .mapToObj(end -> Duration.ofMillis(Math.max(1_000, end - clockMillis.getAsLong())))
+                        .findFirst()
+                        .orElse(Duration.ZERO));
+    }
+
+    private void order(String reason, Duration deadline) {
         List<String> toFree = model.subjectsToFree();
         orderForSubject(node -> sendOrder(
                 node,

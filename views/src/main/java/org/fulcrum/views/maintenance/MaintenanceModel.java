@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 import org.fulcrum.runtime.node.socket.VerbHandler.Progress;
@@ -47,6 +49,9 @@ public final class MaintenanceModel extends PlanModel {
     private final Map<String, Choice> choices = new HashMap<>();
     private Optional<SwitchOffState> state = Optional.empty();
     private Optional<Plan> plan = Optional.empty();
+    /** The latest plan for the jobs, also during their drain. */
+    private Optional<SwitchOffPlan> jobPlan = Optional.empty();
+
     private String failure = "";
     private String chosenFor = "";
     private int peak;
@@ -60,6 +65,7 @@ public final class MaintenanceModel extends PlanModel {
         hibernates = false;
         state = Optional.empty();
         plan = Optional.empty();
+        jobPlan = Optional.empty();
         failure = "";
         peak = 0;
         show(node);
@@ -119,6 +125,7 @@ public final class MaintenanceModel extends PlanModel {
 
     void plan(Optional<Plan> latest) {
         plan = latest;
+        jobPlan = latest.map(Plan::jobs);
         failure = "";
         changed();
     }
@@ -162,6 +169,42 @@ public final class MaintenanceModel extends PlanModel {
 
     void hibernates(boolean isWanted) {
         hibernates = isWanted;
+    }
+
+    boolean isOff() {
+        return subject()
+                .flatMap(name -> index().flatMap(cluster -> cluster.off(name)))
+                .isPresent();
+    }
+
+    /** Returns the number of jobs that stay only because no node has room, and that could be stored. */
+    long withoutRoom() {
+        if (stage() == Stage.PLANNING) {
+            return plan.stream()
+                    .flatMap(known -> known.jobs().jobs().stream())
+                    .filter(SwitchOffPlan.Step::lacksRoom)
+                    .count();
+        }
+        return index().flatMap(
+                        cluster -> state.map(known -> RoomOffer.count(cluster, chosenFor, known.needs(), jobPlan)))
+                .orElse(0L);
+    }
+
+    /** Returns the planned steps of the jobs that have not left yet. */
+    List<SwitchOffPlan.Step> remainingSteps() {
+        Set<String> ids = state.stream()
+                .flatMap(known -> known.needs().stream())
+                .map(NodeNeed::subject)
+                .collect(Collectors.toSet());
+        return jobPlan.stream()
+                .flatMap(known -> known.jobs().stream())
+                .filter(step -> ids.contains(step.id()))
+                .toList();
+    }
+
+    /** Returns the reason of the drain that is ordered. */
+    String orderedReason() {
+        return node().map(known -> known.availability().reason()).orElse("");
     }
 
     List<String> subjectsToFree() {
@@ -211,7 +254,7 @@ public final class MaintenanceModel extends PlanModel {
     /** Returns what does not keep the machine on, but should be known before the switch-off. */
     List<String> warnings() {
         return state.filter(SwitchOffState::ordered)
-                .map(SwitchOffState::warnings)
+                .map(known -> withNames(known.warnings()))
                 .or(() -> plan.map(known -> known.jobs().unmanaged().stream()
                         .map(line -> "not managed: " + line)
                         .toList()))

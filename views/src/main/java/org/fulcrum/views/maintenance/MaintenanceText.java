@@ -2,6 +2,7 @@ package org.fulcrum.views.maintenance;
 
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.PlainText;
@@ -32,15 +33,21 @@ final class MaintenanceText {
                 model.plan().map(plan -> plan(plan, rows, node)).orElse("Examining the jobs of " + node + "…");
             case EMPTYING ->
                 "%s of %s jobs and guests still need %s."
-                        .formatted(
-                                Formats.count(model.progress().remaining()),
-                                Formats.count(model.progress().total()),
-                                node);
+                                .formatted(
+                                        Formats.count(model.progress().remaining()),
+                                        Formats.count(model.progress().total()),
+                                        node)
+                        + leavingTime(model.remainingSteps())
+                                .filter(_ -> openObstacles(model, rows) == 0)
+                                .map(time -> " The jobs need about " + time + " more.")
+                                .orElse("");
             case ONLY_LEFT ->
                 Formats.quantity(rows.size(), "job or process", "jobs and processes")
                         + " that you leave will notice the switch-off, and may die.";
             case READY -> "No job needs " + node + " any more.";
-            case OFF -> node + " is not in the cluster now. When it is back, you can open it again here.";
+            case OFF ->
+                node + (model.isOff() ? " is off for maintenance." : " is not in the cluster now.")
+                        + " When it is back, you can open it again here.";
         };
     }
 
@@ -54,9 +61,7 @@ final class MaintenanceText {
             return "Nothing needs " + node + ". It will take no programs.";
         }
         long guestBytes = guests.stream().mapToLong(DrainPlan.Departure::bytes).sum();
-        DoubleSummaryStatistics times =
-                leaving.stream().mapToDouble(SwitchOffPlan.Step::millis).summaryStatistics();
-        double millis = Math.max(times.getMax(), times.getSum() / SPEED_UP);
+        double millis = leavingMillis(leaving);
         double guestMillis = 1e3
                 * plan.programs().seconds()
                 * guestBytes
@@ -69,7 +74,22 @@ final class MaintenanceText {
                                 + leaving.stream()
                                         .mapToLong(SwitchOffPlan.Step::bytes)
                                         .sum()),
-                        Formats.age(Math.round(Math.max(1_000, (leaving.isEmpty() ? 0 : millis) + guestMillis))));
+                        Formats.age(Math.round(Math.max(1_000, millis + guestMillis))));
+    }
+
+    private static double leavingMillis(List<SwitchOffPlan.Step> steps) {
+        DoubleSummaryStatistics times = steps.stream()
+                .filter(step -> !step.to().isEmpty())
+                .mapToDouble(SwitchOffPlan.Step::millis)
+                .summaryStatistics();
+        return Math.max(times.getMax(), times.getSum() / SPEED_UP);
+    }
+
+    /** Returns the time that some jobs need to leave; empty if there are none, or if one of them would stay. */
+    static Optional<String> leavingTime(List<SwitchOffPlan.Step> steps) {
+        return steps.isEmpty() || steps.stream().anyMatch(step -> step.to().isEmpty())
+                ? Optional.empty()
+                : Optional.of(Formats.age(Math.round(Math.max(1_000, leavingMillis(steps)))));
     }
 
     /** Returns the number of obstacles that the user has not freed. A job that the user leaves still needs the node. */

@@ -8,10 +8,8 @@ import javafx.scene.control.CheckBox;
 import javafx.scene.control.ComboBox;
 import javafx.scene.control.Label;
 import javafx.scene.control.TextField;
-import javafx.scene.control.TextFormatter;
 import javafx.scene.control.Tooltip;
 import javafx.scene.layout.HBox;
-import javafx.scene.layout.Priority;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.kit.AvailabilityBadge;
@@ -26,7 +24,6 @@ import org.kordamp.ikonli.javafx.FontIcon;
  * Pane that shows the plan for emptying a node, then the progress, and at last that its machine can be switched off.
  */
 public final class MaintenanceView extends PlanView {
-    private static final double WIDTH = 860;
 
     private record Deadline(String label, Duration time) {
         @Override
@@ -40,7 +37,8 @@ public final class MaintenanceView extends PlanView {
     private final SwitchOffLabel verdict = new SwitchOffLabel("maintenance-verdict");
     private final Tooltip allWarnings = Controls.tooltip("");
     private final NeedList needs;
-    private final TextField reason = new TextField();
+    private final RoomOffer offer;
+    private final TextField reason = reasonField(NodeAvailability.MAX_REASON_CHARS);
     private final ComboBox<Deadline> deadline = new ComboBox<>();
     private final CheckBox hibernate = new CheckBox("Store jobs without room");
     private final HBox options = Controls.row(new Label("Reason"), reason, new Label("Deadline"), deadline, hibernate);
@@ -52,27 +50,22 @@ public final class MaintenanceView extends PlanView {
         super("maintenance", model, controller);
         this.model = model;
         needs = new NeedList(model, controller);
+        offer = new RoomOffer("maintenance", controller::storeJobs);
         prepareOptions();
         note.setTooltip(allWarnings);
         confirm.setText("Empty the node");
         confirm.setOnAction(event ->
                 controller.confirm(reason.getText(), deadline.getValue().time()));
-        reason.setOnAction(event -> confirm.fire());
+
         hibernate.setOnAction(event -> controller.chooseHibernation(hibernate.isSelected()));
         revert.setId("maintenance-open");
         revert.setOnAction(event -> controller.reopen());
         refresh.setOnAction(event -> controller.requestPlan());
-        layOut(WIDTH, header(badge), verdict, headline, progress, needs, note, options, error, buttons(refresh));
+        layOut(WIDE, header(badge), verdict, headline, progress, needs, note, offer, options, error, buttons(refresh));
         Controls.collapseWhenHidden(needs, options, refresh);
     }
 
     private void prepareOptions() {
-        reason.setId("maintenance-reason");
-        reason.setPromptText("for example: new memory");
-        reason.setAccessibleText("reason");
-        reason.setTextFormatter(new TextFormatter<>(
-                change -> change.getControlNewText().length() <= NodeAvailability.MAX_REASON_CHARS ? change : null));
-        HBox.setHgrow(reason, Priority.ALWAYS);
         hibernate.setId("maintenance-hibernate");
         hibernate.setMinWidth(USE_PREF_SIZE);
         hibernate.setTooltip(
@@ -89,10 +82,9 @@ public final class MaintenanceView extends PlanView {
     }
 
     @Override
-    protected void setInitialFocus() {
+    protected void reset() {
         reason.clear();
         deadline.getSelectionModel().selectFirst();
-        close.requestFocus();
     }
 
     @Override
@@ -114,6 +106,7 @@ public final class MaintenanceView extends PlanView {
         allWarnings.setText(String.join("\n", NodeWords.condensed(model.warnings())));
         needs.show(rows);
         needs.setVisible(!rows.isEmpty());
+        offer.show(model.withoutRoom());
         options.setVisible(isPlanning);
         hibernate.setSelected(model.hibernates());
         refresh.setVisible(isPlanning);

@@ -37,7 +37,8 @@ record NeedRow(
 
     static NeedRow of(SwitchOffPlan.Step step, SnapshotIndex cluster) {
         String text = step.to().isEmpty()
-                ? "cannot move: " + String.join("; ", NodeWords.condensed(step.obstacles()))
+                ? (step.lacksRoom() ? "has no room: " : "cannot move: ")
+                        + String.join("; ", NodeWords.condensed(step.obstacles()))
                 : (step.to().equals(MoveCost.STORAGE) ? "is stored until a node has room" : "goes to " + step.to())
                         + (step.usesStream() ? ", but still needs this node for a terminal or pipe" : "")
                         + step.warnings().stream()
@@ -89,6 +90,7 @@ record NeedRow(
         String name = job.map(NeedRow::name)
                 .or(() -> figures.map(
                         program -> Formats.program(program.command(), COMMAND_CHARACTERS) + "  " + program.key()))
+                .or(() -> cluster.jobs().shortName(need.subject()))
                 .orElse(need.subject());
         return new NeedRow(
                 need.subject(),
@@ -100,7 +102,8 @@ record NeedRow(
                 job);
     }
 
-    private static String name(JobEntry job) {
+    /** Returns the name of a job with its user and its size. */
+    static String name(JobEntry job) {
         return job.name() + "  (" + PlainText.of(job.job().user())
                 + (job.job().members().size() > 1 ? ", " + job.job().members().size() + " processes)" : ")");
     }

@@ -31,7 +31,7 @@ public final class ReturnNotices {
             boolean isBack = away.remove(name);
             if (node.availability().isDrainOrdered()) {
                 drained.add(name);
-                if (isBack) {
+                if (isBack && cluster.rebootStage(name).isEmpty()) {
                     Notice notice = Notice.of(Notice.Tone.WARNING, name + " is back, and still takes no programs.");
                     notices.show(
                             cluster.access().refusalForNodes().isPresent()

@@ -45,7 +45,7 @@ public final class ChooserLayer extends ModalLayer {
                     .filter(node -> model.otherSite(node.name()).isEmpty())
                     .toList();
             NodeChooser nodes = new NodeChooser(
-                    "New home of " + job.shortName(),
+                    job.isStored() ? "Resume " + job.shortName() + " on" : "New home of " + job.shortName(),
                     job.home(),
                     local,
                     (node, listener) -> controller.requestPreflight(job, node, listener),

@@ -7,19 +7,21 @@ import javafx.scene.input.KeyCode;
 import javafx.scene.input.MouseButton;
 import javafx.scene.input.MouseEvent;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.map.cards.JobChip;
+import org.fulcrum.views.map.model.MapCommands;
 import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.model.MoveSender;
 
-/** Click, keys and menu of the chip of a job. A click, Enter or Space opens the job. */
+/** Click, keys and menu of the chip of a job. A click, Enter or Space opens a job; Enter resumes a stored job. */
 final class JobMenu extends MapMenu<JobChip> {
     private final MapModel model;
     private final MoveSender moves;
-    private final JobCommands commands;
+    private final MapCommands commands;
 
-    JobMenu(MapModel model, MoveSender moves, JobCommands commands) {
+    JobMenu(MapModel model, MoveSender moves, MapCommands commands) {
         this.model = model;
         this.moves = moves;
         this.commands = commands;
@@ -28,46 +30,87 @@ final class JobMenu extends MapMenu<JobChip> {
     @Override
     void addTo(JobChip chip) {
         super.addTo(chip);
-        chip.onCancel(() -> cancel(chip.jobId()));
+        chip.onCancel(() -> moves.cancelJob(chip.jobId()));
         chip.addEventHandler(MouseEvent.MOUSE_CLICKED, event -> {
-            if (event.getButton() == MouseButton.PRIMARY && event.isStillSincePress()) {
+            if (event.getButton() == MouseButton.PRIMARY
+                    && event.isStillSincePress()
+                    && hasMenu(chip)
+                    && !isStored(chip)) {
                 model.toggleJob(chip.jobId());
             }
         });
     }
 
-    private void cancel(String id) {
-        model.job(id).ifPresent(job -> moves.cancel(job.total().key()));
+    private boolean isStored(JobChip chip) {
+        return model.job(chip.jobId()).filter(JobEntry::isStored).isPresent();
     }
 
     @Override
     boolean hasMenu(JobChip chip) {
-        return model.job(chip.jobId()).isPresent();
+        return !model.showsPast() && model.job(chip.jobId()).isPresent();
     }
 
     @Override
     boolean runCommand(JobChip chip, KeyCode key) {
-        return super.runCommand(chip, key == KeyCode.SPACE ? KeyCode.ENTER : key);
+        return super.runCommand(chip, key == KeyCode.SPACE && !isStored(chip) ? KeyCode.ENTER : key);
     }
 
     @Override
     List<MenuItem> items(JobChip chip) {
         String id = chip.jobId();
         JobEntry job = model.job(id).orElseThrow();
-        List<MenuItem> items = new ArrayList<>(List.of(
-                item("job-open", "Show or hide its processes", KeyCode.ENTER, () -> model.toggleJob(id)),
-                item("job-page", "Show its page", KeyCode.I, () -> commands.showJob(id))));
+        List<MenuItem> items = new ArrayList<>();
+        if (!job.isStored()) {
+            items.add(item("job-open", "Show or hide its processes", KeyCode.ENTER, () -> model.toggleJob(id)));
+        }
+        items.add(item(
+                "job-page", "Show its page", KeyCode.I, () -> commands.jobs().showJob(id)));
         items.addAll(orders(
                 model.access().refusalForProgramsOf(job.job().user()),
-                model.isMoving(job.total().key())
-                        ? List.of(item("job-cancel", "Cancel the move", KeyCode.C, () -> cancel(id)))
-                        : List.of(
-                                item("job-move", "Give it a new home…", KeyCode.M, () -> commands.chooseHome(id)),
-                                item(
-                                        "job-best",
-                                        "Give it the best node as its home",
-                                        KeyCode.B,
-                                        () -> commands.moveJob(id, new Destination.Best())))));
+                model.isMoving(job)
+                        ? List.of(item("job-cancel", "Cancel the move", KeyCode.C, () -> moves.cancelJob(id)))
+                        : job.isStored() ? ofStored(job) : ofRunning(job)));
+        return items;
+    }
+
+    private List<MenuItem> ofStored(JobEntry job) {
+        MenuItem resume =
+                item("job-resume", "Resume", KeyCode.ENTER, () -> moves.moveJob(job.id(), new Destination.Best()));
+        return job.job().slurmId().isEmpty()
+                ? List.of(
+                        resume,
+                        item(
+                                "job-move",
+                                "Resume on…",
+                                KeyCode.M,
+                                () -> commands.jobs().chooseHome(job.id())))
+                : List.of(resume);
+    }
+
+    private List<MenuItem> ofRunning(JobEntry job) {
+        String id = job.id();
+        List<MenuItem> items = new ArrayList<>(List.of(
+                item(
+                        "job-move",
+                        "Give it a new home…",
+                        KeyCode.M,
+                        () -> commands.jobs().chooseHome(id)),
+                item(
+                        "job-best",
+                        "Give it the best node as its home",
+                        KeyCode.B,
+                        () -> moves.moveJob(id, new Destination.Best())),
+                item(
+                        "job-processes",
+                        job.processes().size() == 1 ? "Move only its process…" : "Move only its processes…",
+                        KeyCode.P,
+                        () -> commands.chooseNode()
+                                .accept(job.processes().stream()
+                                        .map(ProcessSnapshot::key)
+                                        .toList()))));
+        if (model.shown().filter(cluster -> cluster.jobs().canStore()).isPresent()) {
+            items.add(item("job-store", "Hibernate", KeyCode.S, () -> moves.moveJob(id, JobCommands.STORAGE)));
+        }
         return items;
     }
 }

@@ -27,6 +27,7 @@ import javafx.scene.input.ScrollEvent;
 import javafx.scene.layout.Pane;
 import javafx.scene.layout.StackPane;
 import javafx.scene.layout.VBox;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.job.JobKey;
@@ -35,9 +36,9 @@ import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.table.ListSync;
 import org.fulcrum.views.map.cards.CardGrid;
+import org.fulcrum.views.map.cards.CardLayout;
 import org.fulcrum.views.map.cards.CardPool;
 import org.fulcrum.views.map.cards.Chip;
-import org.fulcrum.views.map.cards.ChipSlots;
 import org.fulcrum.views.map.cards.JobChip;
 import org.fulcrum.views.map.cards.LaneHeader;
 import org.fulcrum.views.map.cards.NodeCard;
@@ -55,7 +56,8 @@ import org.jspecify.annotations.Nullable;
 public final class MapView extends StackPane {
     private static final PseudoClass FITS = PseudoClass.getPseudoClass("fits");
     private static final PseudoClass PAST = PseudoClass.getPseudoClass("past");
-    private static final double PADDING = 12;
+    private static final double PADDING = CardLayout.GAP;
+    private static final int MAX_LOOSE_CHIPS = 8;
     private static final double SELECTED_CARD_WIDTH = 340;
 
     private final MapModel model;
@@ -82,6 +84,7 @@ public final class MapView extends StackPane {
     private final MapFocus focus;
     private final JobMenu jobMenu;
     private final OpenJobPanel openJob;
+    private final StoredShelf shelf;
     private final Label pastBanner = Controls.label("past-banner");
     private final MapTools tools;
     private final NodeMenu<NodeCard> cardMenu;
@@ -89,6 +92,9 @@ public final class MapView extends StackPane {
     private final LaneMenu siteMenu;
     private String selectedNode = "";
     private boolean rendering;
+    private List<Object> layoutCause = List.of();
+    private CardLayout layout = CardLayout.of(List.of(), 0, 0, 0, false);
+    private Runnable afterRender = () -> {};
 
     /** Creates a map that shows the model, and sends the user's actions to the controller and the commands. */
     public MapView(MapModel model, MapController controller, MapCommands commands, HomePalette palette, Clock clock) {
@@ -99,8 +105,9 @@ public final class MapView extends StackPane {
         this.clock = clock;
         pool = new CardPool(model, this::newCard, this::newChip, this::newJobChip);
         focus = new MapFocus(model, pool);
-        jobMenu = new JobMenu(model, controller.moves(), commands.jobs());
+        jobMenu = new JobMenu(model, controller.moves(), commands);
         openJob = new OpenJobPanel(model, commands.jobs(), this::newMemberChip);
+        shelf = new StoredShelf(model, commands.jobs(), this::newStoredChip);
         gesture = new DragGesture(controller, model, overlay, viewport, this::nodeAt);
         keys = new MapKeys(this, model, controller.moves(), commands, focus);
         tools = new MapTools(model, zoom -> zoom(zoom, selectedNode));
@@ -136,6 +143,16 @@ public final class MapView extends StackPane {
         return openJob;
     }
 
+    /** Returns the stored jobs, which belong beside the map. */
+    public StoredShelf shelf() {
+        return shelf;
+    }
+
+    /** Sets the listener that is called whenever the map has shown a change of its model. */
+    public void onRender(Runnable listener) {
+        afterRender = listener;
+    }
+
     /** Gives the keyboard focus to the first card or to the tiles. */
     public void takeFocus() {
         if (!focus.enter()) {
@@ -162,10 +179,10 @@ public final class MapView extends StackPane {
         // A ScrollPane takes the keyboard focus on each mouse press that it receives. The pressed chip would lose the
         // focus, so the content consumes the event.
         content.setOnMousePressed(MouseEvent::consume);
-        content.hoverProperty().subscribe(model::pointerOnMap);
+        scroll.hoverProperty().subscribe(model::pointerOnMap);
         content.widthProperty().addListener((observed, before, now) -> render());
         content.localToSceneTransformProperty().addListener((observed, before, now) -> scrolled());
-        scroll.heightProperty().addListener((observed, before, now) -> scrolled());
+        scroll.heightProperty().addListener((observed, before, now) -> render());
         scroll.addEventFilter(ScrollEvent.SCROLL, event -> {
             if (event.isShortcutDown() && event.getDeltaY() != 0) {
                 String node = nodeAt(new Point2D(event.getSceneX(), event.getSceneY()))
@@ -203,7 +220,13 @@ public final class MapView extends StackPane {
             Optional<NodeCard> focusedCard = focused.flatMap(chip -> focus.cards().stream()
                     .filter(card -> card.chips().contains(chip))
                     .findFirst());
-            pool.beginUpdate(sinceSnapshotMillis());
+            updateLayout();
+            pool.beginUpdate(
+                    sinceSnapshotMillis(),
+                    model.zoom() != Zoom.CARDS
+                            ? CardLayout.MAX_CHIP_ROWS
+                            : layout.chipColumns()
+                                    * (model.hasFixedCards() ? layout.chipRows() : CardLayout.MAX_CHIP_ROWS));
             ListSync.sync(content.getChildren(), model.shown().isEmpty() ? List.of(placeholder) : sections());
             renderSelectedCard();
             showVisibleRows();
@@ -211,13 +234,32 @@ public final class MapView extends StackPane {
             verdict.show(model.drag(), this::sceneBounds);
             gesture.render();
             openJob.render();
+            shelf.render();
             renderPast();
+            afterRender.run();
             // The focus follows a chip to another card. If the chip is gone, its card gets the focus.
             focused.<Node>flatMap(chip -> pool.chipWithId(chip.getId()))
                     .or(() -> focusedCard)
                     .ifPresent(Node::requestFocus);
         } finally {
             rendering = false;
+        }
+    }
+
+    /** Under the pointer, only another width or other nodes change the layout. */
+    private void updateLayout() {
+        List<Integer> sizes =
+                model.lanes().stream().map(lane -> lane.cards().size()).toList();
+        List<Object> cause = List.of(sizes, content.getWidth());
+        if (!model.isHeld() || !cause.equals(layoutCause)) {
+            layoutCause = cause;
+            layout = CardLayout.of(
+                    sizes,
+                    content.getWidth() - 2 * PADDING,
+                    scroll.getHeight() - 2 * PADDING,
+                    NodeCard.frameHeight(
+                            model.cards().stream().anyMatch(card -> card.slurm().isPresent())),
+                    model.hasFixedCards());
         }
     }
 
@@ -231,14 +273,10 @@ public final class MapView extends StackPane {
     }
 
     private List<Node> sections() {
-        int maxColumns = model.lanes().stream()
-                .mapToInt(lane -> lane.cards().size())
-                .max()
-                .orElse(1);
         List<Node> sections = new ArrayList<>();
         for (MapModel.Lane lane : model.lanes()) {
             SiteLane siteLane = lanes.computeIfAbsent(lane.name(), name -> newLane(lane));
-            siteLane.show(lane, model.zoom(), content.getWidth() - 2 * PADDING, maxColumns);
+            siteLane.show(lane, model.zoom(), content.getWidth() - 2 * PADDING, layout);
             siteLane.updateAge(sinceSnapshotMillis());
             sections.add(siteLane);
         }
@@ -248,7 +286,7 @@ public final class MapView extends StackPane {
             absentTitle.setText(
                     Formats.quantity(absent.size(), "program") + " on nodes that are not in the cluster now");
             List<Node> rows = new ArrayList<>(List.of(absentTitle));
-            absent.stream().limit(ChipSlots.MAX).forEach(program -> rows.add(pool.looseChip(program)));
+            absent.stream().limit(MAX_LOOSE_CHIPS).forEach(program -> rows.add(pool.looseChip(program)));
             ListSync.sync(absentNodes.getChildren(), rows);
             sections.add(absentNodes);
         }
@@ -263,9 +301,9 @@ public final class MapView extends StackPane {
                 selectedCard.getChildren(), card.map(pool::control).stream().toList());
         card.ifPresent(shown -> {
             NodeCard control = pool.control(shown);
-            double height = NodeCard.heightFor(shown, control.slots().slots().size());
-            control.setMinSize(SELECTED_CARD_WIDTH, height);
-            control.setMaxSize(SELECTED_CARD_WIDTH, height);
+            if (!selectedCard.isHover() && model.drag().isEmpty() || control.getMinHeight() < 0) {
+                control.setCell(SELECTED_CARD_WIDTH, NodeCard.heightFor(shown, control.wantedRows(1)), 1);
+            }
         });
     }
 
@@ -285,6 +323,9 @@ public final class MapView extends StackPane {
     }
 
     private Optional<String> nodeAt(Point2D inScene) {
+        if (shelf.takes(inScene)) {
+            return Optional.of(MoveCost.STORAGE);
+        }
         if (selectedCard.isVisible() && selectedCard.getLayoutBounds().contains(selectedCard.sceneToLocal(inScene))) {
             return Optional.of(selectedNode);
         }
@@ -294,8 +335,11 @@ public final class MapView extends StackPane {
                 .findFirst();
     }
 
-    /** Returns the place of a node's card or tile in the scene. */
+    /** Returns the place of a node's card or tile, or of the shelf, in the scene. */
     Optional<Bounds> sceneBounds(String node) {
+        if (node.equals(MoveCost.STORAGE)) {
+            return Optional.of(shelf.localToScene(shelf.getLayoutBounds()));
+        }
         return lanes.values().stream()
                 .flatMap(lane -> lane.grid().sceneBounds(node).stream())
                 .findFirst();
@@ -314,6 +358,7 @@ public final class MapView extends StackPane {
     private void clearSelectionOnEscape(KeyEvent event) {
         if (event.getCode() == KeyCode.ESCAPE) {
             selectedNode = "";
+            model.nodes().beginAt("");
             model.select(List.of());
         }
     }
@@ -334,8 +379,10 @@ public final class MapView extends StackPane {
                 name,
                 palette,
                 clock.getZone(),
-                () -> controller.dismiss(name),
-                () -> commands.showNode().accept(name));
+                new NodeCard.Actions(
+                        () -> commands.nodes().maintain(model.nodes().groupOf(name)),
+                        () -> controller.dismiss(name),
+                        () -> commands.showNode().accept(name)));
         cardMenu.addTo(card);
         revealOnFocus(card);
         return card;
@@ -355,9 +402,14 @@ public final class MapView extends StackPane {
     }
 
     private JobChip newJobChip(JobKey job) {
+        JobChip chip = newStoredChip(job);
+        revealOnFocus(chip);
+        return chip;
+    }
+
+    private JobChip newStoredChip(JobKey job) {
         JobChip chip = new JobChip(job, palette);
         gesture.makeDraggable(chip);
-        revealOnFocus(chip);
         jobMenu.addTo(chip);
         return chip;
     }

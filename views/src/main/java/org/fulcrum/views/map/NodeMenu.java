@@ -6,10 +6,13 @@ import java.util.Optional;
 import javafx.scene.Scene;
 import javafx.scene.control.MenuItem;
 import javafx.scene.input.KeyCode;
+import javafx.scene.input.KeyCodeCombination;
+import javafx.scene.input.KeyCombination;
+import javafx.scene.input.KeyEvent;
+import javafx.scene.input.MouseButton;
 import javafx.scene.input.MouseEvent;
 import javafx.scene.layout.Region;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.views.kit.data.NodeCommands;
 import org.fulcrum.views.map.cards.Chip;
 import org.fulcrum.views.map.cards.NodeControl;
 import org.fulcrum.views.map.model.MapCommands;
@@ -17,11 +20,12 @@ import org.fulcrum.views.map.model.MapController;
 import org.fulcrum.views.map.model.MapModel;
 
 /**
- * Menu of a node's card or tile. The P key prepares it for switching off, the D key drains the node, the C key cordons
- * the node, the O key lets the node take programs again, and the I key opens its screen. The X key dismisses the outage
- * of a node.
+ * Selection, keys and menu of a node's card or tile. Ctrl or Shift and a click, Space and Ctrl+A select several nodes.
+ * M opens their maintenance; P, D and C also choose its aim.
  */
 final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
+    private static final KeyCombination SELECT_ALL = new KeyCodeCombination(KeyCode.A, KeyCombination.SHORTCUT_DOWN);
+
     private final MapModel model;
     private final MapController controller;
     private final MapCommands commands;
@@ -36,21 +40,57 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
     void addTo(C control) {
         super.addTo(control);
         control.setAccessibleHelp(
-                "P prepares the node for switching off, D drains it, C cordons it, O lets it take programs again, I shows its details");
-        control.addEventHandler(MouseEvent.MOUSE_PRESSED, event -> focus(control));
+                "M opens the maintenance of the node, Space adds it to the selection, O lets it take programs again, I shows its details");
+        control.addEventHandler(MouseEvent.MOUSE_PRESSED, event -> pressed(control, event));
+        control.addEventHandler(KeyEvent.KEY_PRESSED, event -> {
+            if (SELECT_ALL.match(event) && !model.showsPast()) {
+                model.nodes().selectAll();
+                event.consume();
+            }
+        });
     }
 
-    /** A press on a chip also reaches its card, but then the focus stays on the chip. */
-    private static void focus(Region control) {
+    /** A press on a chip also reaches its card, but then the focus and the selection stay with the chip. */
+    private void pressed(C control, MouseEvent event) {
         Scene scene = control.getScene();
-        if (scene != null && !(scene.getFocusOwner() instanceof Chip chip && chip.isPressed())) {
-            control.requestFocus();
+        if (scene == null || scene.getFocusOwner() instanceof Chip chip && chip.isPressed()) {
+            return;
+        }
+        control.requestFocus();
+        if (event.getButton() != MouseButton.PRIMARY || model.showsPast()) {
+            return;
+        }
+        if (event.isShiftDown()) {
+            model.nodes().extendTo(control.name());
+        } else if (event.isShortcutDown()) {
+            model.nodes().addClicked(control.name());
+        } else {
+            model.nodes().beginAt(control.name());
         }
     }
 
     @Override
     boolean hasMenu(C control) {
         return !model.showsPast() && model.card(control.name()).isPresent();
+    }
+
+    @Override
+    boolean runCommand(C control, KeyCode key) {
+        String node = control.name();
+        if (model.otherSite(node).isPresent()
+                || model.card(node).filter(card -> !card.isAbsent()).isEmpty()) {
+            return super.runCommand(control, key);
+        }
+        switch (key) {
+            case SPACE -> model.nodes().toggle(node);
+            case P -> commands.nodes().prepareSwitchOff(node);
+            case D -> commands.nodes().drain(node);
+            case C -> commands.nodes().cordon(node);
+            default -> {
+                return super.runCommand(control, key);
+            }
+        }
+        return true;
     }
 
     @Override
@@ -61,7 +101,7 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
             Optional<String> site = model.otherSite(node);
             if (site.isPresent()) {
                 items.add(otherSiteItem(node, site.get()));
-            } else if (!card.isDown()) {
+            } else if (!card.isAbsent()) {
                 items.addAll(orders(
                         model.access().refusalForNodes(),
                         nodeOrders(node, card.node().availability())));
@@ -71,11 +111,14 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
                     "Show details",
                     KeyCode.I,
                     () -> commands.showNode().accept(node)));
-            if (card.loss().isPresent()) {
+            if (card.loss().isPresent() || card.off().isPresent()) {
                 items.addAll(orders(
                         model.access().refusalForNodes(),
                         List.of(item(
-                                "node-dismiss", "Dismiss its outage", KeyCode.X, () -> controller.dismiss(node)))));
+                                "node-dismiss",
+                                card.loss().isPresent() ? "Dismiss its outage" : "Forget it: it will not return",
+                                KeyCode.X,
+                                () -> controller.dismiss(node)))));
             }
         });
         return items;
@@ -89,20 +132,19 @@ final class NodeMenu<C extends Region & NodeControl> extends MapMenu<C> {
     }
 
     private List<MenuItem> nodeOrders(String node, NodeAvailability availability) {
-        NodeCommands nodes = commands.nodes();
-        MenuItem drain = item(
-                "node-drain",
-                availability.isDrainOrdered() ? "Show the drain…" : "Drain…",
-                KeyCode.D,
-                () -> nodes.drain(node));
-        MenuItem cordon = item("node-cordon", "Cordon…", KeyCode.C, () -> nodes.cordon(node));
-        cordon.setDisable(!availability.isOpen());
-        MenuItem open = item("node-open", "Take programs again", KeyCode.O, () -> nodes.acceptProcesses(node));
+        List<String> group = model.nodes().groupOf(node);
+        MenuItem open = item(
+                "node-open",
+                "Take programs again",
+                KeyCode.O,
+                () -> commands.nodes().acceptProcesses(node));
         open.setDisable(availability.isOpen());
         return List.of(
-                item("node-prepare", "Prepare for switching off…", KeyCode.P, () -> nodes.prepareSwitchOff(node)),
-                drain,
-                cordon,
+                item(
+                        "node-maintain",
+                        group.size() == 1 ? "Maintenance…" : "Reboot " + group.size() + " nodes…",
+                        KeyCode.M,
+                        () -> commands.nodes().maintain(group)),
                 open);
     }
 }

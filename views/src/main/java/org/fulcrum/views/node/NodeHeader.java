@@ -17,7 +17,7 @@ import org.fulcrum.views.kit.SwitchOffLabel;
 import org.fulcrum.views.kit.data.NodeCommands;
 import org.fulcrum.views.kit.data.SwitchOff;
 
-/** Name and state of a node, with the buttons that drain, cordon and open the node. */
+/** Name and state of a node, with the buttons for its maintenance. */
 final class NodeHeader extends VBox {
     private static final PseudoClass NOT_RESPONDING = PseudoClass.getPseudoClass("not-responding");
     private static final PseudoClass LOSS = PseudoClass.getPseudoClass("loss");
@@ -28,10 +28,9 @@ final class NodeHeader extends VBox {
     private final Label facts = Controls.label("caption");
     private final Label state = Controls.label("node-state");
     private final SwitchOffLabel switchOff = new SwitchOffLabel("node-switch-off");
-    private final Button prepare = new Button("Prepare for switching off…");
+    private final Button maintain = new Button("Maintenance…");
     private final Label refusal = Controls.label("caption");
-    private final Button drain = new Button();
-    private final Button cordon = new Button("Cordon…");
+
     private final Button open = new Button();
     private final ZoneId zone;
     private String node = "";
@@ -43,15 +42,14 @@ final class NodeHeader extends VBox {
         state.setId("node-state");
         state.setWrapText(true);
         state.setMinHeight(USE_PREF_SIZE);
-        prepare(drain, "node-screen-drain", () -> commands.drain(node));
-        prepare(prepare, "node-screen-prepare", () -> commands.prepareSwitchOff(node));
+        prepare(maintain, "node-screen-maintain", () -> commands.maintain(List.of(node)));
         refusal.setId("node-screen-refusal");
-        prepare(cordon, "node-screen-cordon", () -> commands.cordon(node));
+
         prepare(open, "node-screen-open", () -> commands.acceptProcesses(node));
-        Controls.collapseWhenHidden(dead, cordon, open, refusal);
+        Controls.collapseWhenHidden(dead, open, refusal);
         title.setMinWidth(USE_PREF_SIZE);
         dead.setMinWidth(USE_PREF_SIZE);
-        HBox first = new HBox(10, title, badge, dead, facts, open, cordon, drain, prepare);
+        HBox first = new HBox(10, title, badge, dead, facts, open, maintain);
         first.setAlignment(Pos.CENTER_LEFT);
         facts.setPrefWidth(0);
         facts.setMaxWidth(Double.MAX_VALUE);
@@ -83,15 +81,14 @@ final class NodeHeader extends VBox {
                         .loss(node)
                         .filter(loss -> !loss.silent() || !loss.programs().isEmpty())
                         .isPresent());
-        switchOff.show(SwitchOff.text(status.cluster(), node), safe);
-        drain.setText(availability.isDrainOrdered() ? "Show the drain…" : "Drain…");
+        switchOff.show(status.cluster().off(node).isPresent() ? "" : SwitchOff.text(status.cluster(), node), safe);
+
         open.setText(availability.state() == NodeAvailability.State.DRAINING ? "Stop draining" : "Take programs again");
-        cordon.setVisible(availability.isOpen());
+
         open.setVisible(!availability.isOpen());
         Optional<String> cause = status.cluster().access().refusalForNodes();
         refusal.setText(cause.map(text -> "An order " + text).orElse(""));
         refusal.setVisible(cause.isPresent());
-        List.of(prepare, drain, cordon, open)
-                .forEach(button -> button.setDisable(!status.takesOrders() || cause.isPresent()));
+        List.of(maintain, open).forEach(button -> button.setDisable(!status.takesOrders() || cause.isPresent()));
     }
 }

@@ -42,7 +42,9 @@ final class NodePicker extends VBox {
         if (node.isDown() && !node.cluster().isNotResponding(node.name())) {
             return RowMark.LOST;
         }
-        return node.word().isEmpty() ? RowMark.NONE : RowMark.WARNING;
+        return node.cluster().off(node.name()).isPresent()
+                ? RowMark.FADED
+                : node.word().isEmpty() ? RowMark.NONE : RowMark.WARNING;
     }
 
     /** Returns the names of the nodes that are down, then the names of the other nodes. */
@@ -53,7 +55,9 @@ final class NodePicker extends VBox {
                 .map(NodeLoss::node)
                 .sorted(NameOrder.INSTANCE)
                 .forEach(names::add);
-        cluster.nodes().stream().filter(node -> !cluster.isDown(node.name())).forEach(node -> names.add(node.name()));
+        cluster.allNodes().stream()
+                .filter(node -> !cluster.isDown(node.name()))
+                .forEach(node -> names.add(node.name()));
         return names;
     }
 

@@ -1,17 +1,20 @@
 package org.fulcrum.views.node;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import javafx.geometry.Pos;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
 import javafx.scene.control.SelectionMode;
+import javafx.scene.control.ToggleButton;
 import javafx.scene.input.KeyCode;
 import javafx.scene.input.KeyEvent;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
@@ -26,14 +29,17 @@ final class NodePrograms extends VBox {
     private final SteadyTable<ProgramEntry> table = new SteadyTable<>("node-programs", ProgramEntry::mark);
     private final Label title = Controls.label("section-title");
     private final Button move = new Button("Move to…");
+    private final SlurmJobTable slurmJobs;
+    private final ToggleButton ofSlurm = new ToggleButton();
     private @Nullable NodeStatus node;
 
-    NodePrograms(ProgramCommands commands, HomePalette palette) {
+    NodePrograms(ProgramCommands commands, HomePalette palette, SlurmJobTable slurmJobs) {
         super(6);
+        this.slurmJobs = slurmJobs;
         table.setAccessibleText("programs of the node");
         table.setPlaceholder(Controls.label("placeholder-text", "No programs"));
         table.getSelectionModel().setSelectionMode(SelectionMode.MULTIPLE);
-        table.addWideColumn("Program", 110, ProgramEntry::name);
+        table.addWideColumn("Program", 110, program -> node == null ? "" : program.nameIn(node.cluster()));
         table.addHomeColumn(62, palette, program -> program.key().home());
         table.addNumberColumn(
                 "PID", 68, program -> Integer.toString(program.key().pid()));
@@ -53,11 +59,19 @@ final class NodePrograms extends VBox {
         move.getStyleClass().add("small");
         move.setMinWidth(USE_PREF_SIZE);
         move.setOnAction(event -> withSelected(commands::chooseNode));
-        HBox head = new HBox(8, title, Controls.space(), move);
+        HBox head = new HBox(8, title, Controls.space(), ofSlurm, move);
         head.getStyleClass().add("table-head");
         head.setAlignment(Pos.CENTER_LEFT);
         VBox.setVgrow(table, Priority.ALWAYS);
-        getChildren().addAll(head, table);
+        ofSlurm.setId("node-of-slurm");
+        ofSlurm.getStyleClass().add("small");
+        ofSlurm.setMinWidth(USE_PREF_SIZE);
+        ofSlurm.setSelected(true);
+        ofSlurm.setOnAction(event -> Optional.ofNullable(node).ifPresent(this::show));
+        VBox.setVgrow(slurmJobs, Priority.ALWAYS);
+        slurmJobs.setMinHeight(0);
+        Controls.collapseWhenHidden(ofSlurm, table, slurmJobs, move);
+        getChildren().addAll(head, table, slurmJobs);
     }
 
     private void withSelected(Consumer<List<ProcessKey>> command) {
@@ -82,6 +96,15 @@ final class NodePrograms extends VBox {
             programs = table.rows().inSamePlaces(programs, gone -> successor(latest, gone));
         }
         table.show(new IndexedRows<>(programs, ProgramEntry::key));
+        boolean showsSlurm = latest.slurm().isPresent() && ofSlurm.isSelected();
+        ofSlurm.setVisible(latest.slurm().isPresent());
+        ofSlurm.setText("Slurm's jobs ("
+                + latest.slurm().map(SlurmOverview.Node::jobCount).orElse(0) + ")");
+        List.of(table, move).forEach(part -> part.setVisible(!showsSlurm));
+        slurmJobs.setVisible(showsSlurm);
+        if (showsSlurm) {
+            slurmJobs.show(latest);
+        }
         title.setText(latest.programSummary());
         updateButton();
     }

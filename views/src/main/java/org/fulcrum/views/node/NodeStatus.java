@@ -8,10 +8,13 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
 import org.fulcrum.views.kit.data.LocalSite;
+import org.fulcrum.views.kit.data.OutageText;
 import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /**
@@ -30,6 +33,15 @@ record NodeStatus(SnapshotIndex cluster, String name) {
         return cluster.node(name).filter(node -> !isDown());
     }
 
+    /** Returns the node as Slurm sees it. */
+    Optional<SlurmOverview.Node> slurm() {
+        return cluster.slurm()
+                .node(name)
+                .filter(_ -> cluster.node(name)
+                        .map(node -> LocalSite.contains(cluster, node))
+                        .orElse(true));
+    }
+
     NodeAvailability availability() {
         return report().map(NodeSnapshot::availability).orElse(NodeAvailability.OPEN);
     }
@@ -43,6 +55,9 @@ record NodeStatus(SnapshotIndex cluster, String name) {
     String word() {
         if (isDown()) {
             return cluster.downWord(name);
+        }
+        if (cluster.off(name).isPresent()) {
+            return "off";
         }
         return report().map(node -> {
                     if (Freshness.of(node.ageMillis()) == Freshness.SILENT) {
@@ -72,6 +87,7 @@ record NodeStatus(SnapshotIndex cluster, String name) {
     String state(ZoneId zone) {
         List<String> sentences = new ArrayList<>();
         cluster.loss(name).ifPresent(loss -> sentences.add(outage(loss, zone)));
+        cluster.off(name).ifPresent(off -> sentences.add(name + " is " + Formats.off(off, zone) + "."));
         report().ifPresent(node -> {
             if (Freshness.of(node.ageMillis()) != Freshness.FRESH) {
                 sentences.add("Its last report is " + Formats.age(node.ageMillis()) + " old.");
@@ -88,22 +104,22 @@ record NodeStatus(SnapshotIndex cluster, String name) {
                 sentences.add("Only site " + PlainText.of(node.site()) + " can drain or cordon it.");
             }
         });
+        slurm().ifPresent(node -> sentences.add("In Slurm it is " + SlurmText.line(node) + "."));
         return sentences.isEmpty() ? name + " is not in the cluster now." : String.join(" ", sentences);
     }
 
     private static String outage(NodeLoss loss, ZoneId zone) {
         String unreachable = loss.unreachable().isEmpty()
                 ? ""
-                : " " + Formats.quantity(loss.unreachable().size(), "program is", "programs are")
+                : " " + OutageText.count(OutageText.unreachable(loss), "is", "are")
                         + " unreachable, and may still run.";
         String time = Formats.time(loss.since(), zone);
         if (loss.isNotResponding() && loss.programs().isEmpty()) {
             return "Not responding since " + time + "." + unreachable;
         }
         String start = !loss.silent() ? "Died at " : loss.back() ? "Was cut off at " : "Not responding since ";
-        String lost = loss.programs().isEmpty()
-                ? "No program was"
-                : Formats.quantity(loss.programs().size(), "program was", "programs were");
+        String lost =
+                loss.programs().isEmpty() ? "No program was" : OutageText.count(OutageText.lost(loss), "was", "were");
         return start + time + (loss.back() ? " and is back. " : ". ") + lost + " lost with it." + unreachable;
     }
 

@@ -11,6 +11,7 @@ import javafx.scene.layout.StackPane;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.views.events.EventText;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Screen;
@@ -53,6 +54,7 @@ public final class NodeView extends HBox implements Screen {
      */
     public NodeView(
             Archive archive,
+            Jobs jobs,
             NodeCommands nodeCommands,
             ProgramCommands programCommands,
             HomePalette palette,
@@ -62,7 +64,7 @@ public final class NodeView extends HBox implements Screen {
         this.clock = clock;
         header = new NodeHeader(nodeCommands, clock.getZone());
         charts = new HourCharts(clock.getZone());
-        programs = new NodePrograms(programCommands, palette);
+        programs = new NodePrograms(programCommands, palette, new SlurmJobTable(jobs, fxThread));
         history = new NodeHistory(archive, clock, fxThread, this::showHistory);
         getStyleClass().add("node-view");
         layOut();

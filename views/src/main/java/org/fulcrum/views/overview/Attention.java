@@ -1,5 +1,7 @@
 package org.fulcrum.views.overview;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -23,12 +24,18 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.runtime.api.job.JobName;
+import org.fulcrum.runtime.api.job.JobWait;
+import org.fulcrum.runtime.api.reboot.RebootProgress;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NameOrder;
 import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.kit.data.OutageText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.map.model.Trouble;
 
@@ -39,6 +46,12 @@ final class Attention {
 
     private static final int COMMAND_CHARACTERS = 24;
     private static final int NAMED_PROGRAMS = 3;
+
+    /** A handover usually waits for a few seconds. */
+    private static final Duration LONG_HANDOVER = Duration.ofSeconds(15);
+
+    private static final Duration LONG_WAIT_FOR_ROOM = Duration.ofMinutes(2);
+
     private static final int REASON_CHARACTERS = 110;
     private static final double MILLIS_PER_SECOND = 1_000;
 
@@ -47,7 +60,9 @@ final class Attention {
         LOST,
         DEAD,
         SILENT,
+        REBOOT,
         MEMORY,
+        HANDOVER,
         DRAIN,
         DRAINED,
         SITE,
@@ -124,15 +139,26 @@ final class Attention {
         nodes.stream()
                 .filter(node -> Trouble.of(node, Optional.empty()) == Trouble.SILENT)
                 .forEach(node -> all.put(idOf(Kind.SILENT, node.name()), () -> silent(node)));
+        cluster.reboot().nodes().stream()
+                .filter(node -> node.stage() == RebootStage.FAILED
+                        && (cluster.off(node.name()).isPresent()
+                                || cluster.node(node.name())
+                                        .filter(known -> !known.availability().isOpen())
+                                        .isPresent()))
+                .forEach(node -> all.put(idOf(Kind.REBOOT, node.name()), () -> failedReboot(node)));
         nodes.stream()
                 .filter(node -> Trouble.of(node, Optional.empty()) == Trouble.MEMORY)
                 .forEach(node -> all.put(idOf(Kind.MEMORY, node.name()), () -> memory(cluster, node)));
+        cluster.jobs().all().stream()
+                .filter(job -> waitsLong(job, cluster.snapshot().takenAt()))
+                .forEach(job -> all.put(idOf(Kind.HANDOVER, job.id()), () -> waiting(job, cluster)));
         nodes.stream()
                 .filter(node -> node.availability().state() == NodeAvailability.State.DRAINING
                         && !node.availability().stuck().isEmpty())
-                .forEach(node -> all.put(idOf(Kind.DRAIN, node.name()), () -> stuckDrain(node)));
+                .forEach(node -> all.put(idOf(Kind.DRAIN, node.name()), () -> stuckDrain(node, cluster)));
         nodes.stream()
-                .filter(node -> node.availability().state() == NodeAvailability.State.DRAINED)
+                .filter(node -> node.availability().state() == NodeAvailability.State.DRAINED
+                        && cluster.rebootStage(node.name()).isEmpty())
                 .forEach(node -> all.put(
                         idOf(Kind.DRAINED, node.name()), () -> drained(node).needing(access.refusalForNodes())));
         cluster.snapshot().sites().stream()
@@ -165,6 +191,47 @@ final class Attention {
                 .flatMap(program -> cluster.access().refusalForProgramsOf(program.user()));
     }
 
+    private Row failedReboot(RebootProgress.Node node) {
+        return new Row(
+                Kind.REBOOT,
+                node.name(),
+                "The rolling reboot has stopped at " + node.name()
+                        + (node.detail().isEmpty()
+                                ? ""
+                                : ": " + PlainText.shortened(PlainText.of(node.detail()), REASON_CHARACTERS)),
+                new Notice.Action("Show", () -> commands.maintain(List.of())));
+    }
+
+    private static boolean waitsLong(JobEntry job, Instant now) {
+        return job.job()
+                .waiting()
+                .filter(wait -> wait.since()
+                        .plus(wait.isHandover() ? LONG_HANDOVER : LONG_WAIT_FOR_ROOM)
+                        .isBefore(now))
+                .isPresent();
+    }
+
+    private Row waiting(JobEntry job, SnapshotIndex cluster) {
+        JobWait wait = job.job().waiting().orElseThrow();
+        String text = "For "
+                + Formats.age(Duration.between(wait.since(), cluster.snapshot().takenAt())
+                        .toMillis()) + ", " + job.shortName()
+                + (wait.isHandover() ? " has waited for Slurm: " : " has waited for room: ")
+                + PlainText.shortened(PlainText.of(wait.reason()), REASON_CHARACTERS);
+        return wait.isHandover()
+                ? new Row(
+                                Kind.HANDOVER,
+                                job.id(),
+                                text,
+                                new Notice.Action("Cancel", () -> commands.cancelMove(job.id())))
+                        .needing(cluster.access().refusalForProgramsOf(job.job().user()))
+                : new Row(
+                        Kind.HANDOVER,
+                        job.id(),
+                        text,
+                        new Notice.Action("Show", () -> commands.maintain(List.of(job.home()))));
+    }
+
     private Row overdue(long jobs) {
         return new Row(
                 Kind.STORED,
@@ -183,37 +250,39 @@ final class Attention {
     }
 
     private Row lost(SnapshotIndex cluster, String node, List<ProcessKey> keys) {
-        String names = keys.stream()
-                .sorted()
-                .limit(NAMED_PROGRAMS)
-                .map(key -> lostName(cluster, node, key))
-                .collect(Collectors.joining(", "));
-        String text = "%s lost with %s: %s%s"
-                .formatted(
-                        Formats.quantity(keys.size(), "program was", "programs were"),
-                        node,
-                        names,
-                        keys.size() > NAMED_PROGRAMS ? " and " + (keys.size() - NAMED_PROGRAMS) + " more" : "");
+        List<OutageText.Unit> units = OutageText.units(
+                keys.stream()
+                        .sorted()
+                        .map(key -> lostProgram(cluster, node, key))
+                        .toList(),
+                node);
+        String text = OutageText.count(units, "was", "were") + " lost with " + node + ": "
+                + OutageText.names(units, NAMED_PROGRAMS);
         Runnable show = cluster.loss(node).isPresent() ? () -> commands.showNode(node) : commands::showLostPrograms;
         return new Row(Kind.LOST, node, text, new Notice.Action("Show", show));
     }
 
-    private static String lostName(SnapshotIndex cluster, String node, ProcessKey key) {
+    private static NodeLoss.Program lostProgram(SnapshotIndex cluster, String node, ProcessKey key) {
+        Optional<ProcessSnapshot> process = cluster.snapshot().process(key);
         return cluster.loss(node).stream()
                 .flatMap(loss -> loss.programs().stream())
                 .filter(program -> program.key().equals(key))
-                .map(NodeLoss.Program::command)
                 .findFirst()
-                .or(() -> cluster.snapshot().process(key).map(ProcessSnapshot::command))
-                .map(command -> name(command, key))
-                .orElse(key.toString());
+                .orElseGet(() -> new NodeLoss.Program(
+                        key,
+                        process.map(ProcessSnapshot::user).orElse(""),
+                        process.map(ProcessSnapshot::command).orElse(""),
+                        cluster.jobs()
+                                .of(key)
+                                .map(job -> new JobName(
+                                        job.id(), job.job().name(), job.job().command()))));
     }
 
     private Row down(NodeLoss loss) {
         String text = loss.node() + " is " + loss.word() + "; last news " + Formats.time(loss.since(), zone)
                 + (loss.unreachable().isEmpty()
                         ? ""
-                        : ". " + Formats.quantity(loss.unreachable().size(), "program is", "programs are")
+                        : ". " + OutageText.count(OutageText.unreachable(loss), "is", "are")
                                 + " unreachable, and may still run");
         if (loss.silent()) {
             return new Row(
@@ -270,14 +339,15 @@ final class Attention {
                 : Formats.shortCommand(command.strip().split(" ", 2)[0], COMMAND_CHARACTERS);
     }
 
-    private Row stuckDrain(NodeSnapshot node) {
-        String reason = PlainText.shortened(
-                NodeWords.of(node.availability().stuck().getFirst().replace("refused: ", "")), REASON_CHARACTERS);
+    private Row stuckDrain(NodeSnapshot node, SnapshotIndex cluster) {
+        String line =
+                cluster.jobs().withNames(node.availability().stuck().getFirst().replace("refused: ", ""));
+        String reason = PlainText.shortened(NodeWords.of(line), REASON_CHARACTERS);
         return new Row(
                 Kind.DRAIN,
                 node.name(),
                 "The drain of " + node.name() + " is stuck. " + reason,
-                new Notice.Action("Show", () -> commands.showDrain(node.name())));
+                new Notice.Action("Show", () -> commands.maintain(List.of(node.name()))));
     }
 
     private static boolean isSilent(SiteSnapshot site) {

@@ -27,7 +27,7 @@ import org.kordamp.ikonli.javafx.FontIcon;
  * whose cause has gone is then only disabled.
  */
 final class AttentionList extends VBox {
-    private static final double BUTTON_WIDTH = 72;
+    private static final double BUTTON_WIDTH = 60;
 
     private final Label title = Controls.label("section-title", "Needs attention");
     private final Label allWell = new Label();
@@ -36,6 +36,8 @@ final class AttentionList extends VBox {
     private final Map<String, RowView> views = new HashMap<>();
     private Attention.Findings latest = new Attention.Findings(List.of(), 0, 0);
     private final Hyperlink acknowledged = new Hyperlink();
+    private final Button fold =
+            Controls.iconButton("side-fold", new FontIcon(Feather.CHEVRONS_RIGHT), "Fold the panel away");
     private final Consumer<Attention.Row> onAcknowledge;
 
     AttentionList(Consumer<Attention.Row> onAcknowledge, Runnable onShowAll) {
@@ -52,8 +54,19 @@ final class AttentionList extends VBox {
         scroll.setFitToWidth(true);
         scroll.setHbarPolicy(ScrollPane.ScrollBarPolicy.NEVER);
         VBox.setVgrow(scroll, Priority.ALWAYS);
-        getChildren().addAll(title, scroll, acknowledged);
+        fold.getStyleClass().setAll("acknowledge");
+        HBox head = Controls.row(title, Controls.space(), fold);
+        head.getStyleClass().add("attention-head");
+        getChildren().addAll(head, scroll, acknowledged);
         list.hoverProperty().addListener((observed, before, now) -> show(latest));
+    }
+
+    Button foldButton() {
+        return fold;
+    }
+
+    void onFold(Runnable action) {
+        fold.setOnAction(event -> action.run());
     }
 
     /** An empty list is good news only while news arrives. */
@@ -131,6 +144,8 @@ final class AttentionList extends VBox {
                 case LOST -> Feather.X_OCTAGON;
                 case DEAD -> Feather.SERVER;
                 case MEMORY -> Feather.ALERT_TRIANGLE;
+                case REBOOT -> Feather.REFRESH_CW;
+                case HANDOVER -> Feather.CLOCK;
                 case DRAIN -> Feather.LOG_OUT;
                 case DRAINED -> Feather.POWER;
                 case STORED -> Feather.ARCHIVE;

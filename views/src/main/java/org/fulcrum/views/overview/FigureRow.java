@@ -3,6 +3,7 @@ package org.fulcrum.views.overview;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +19,10 @@ import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.kit.table.ListSync;
 import org.jspecify.annotations.Nullable;
 
-/** The five figures side by side, each with its last hour. Asks the archive for the samples every 10 s. */
+/** The figures side by side, each with its last hour. Asks the archive for the samples every 10 s. */
 final class FigureRow extends HBox {
     private static final Duration REFRESH = Duration.ofSeconds(10);
     private static final PseudoClass ALARMING = PseudoClass.getPseudoClass("alarming");
@@ -61,21 +63,22 @@ final class FigureRow extends HBox {
         if (shown == null) {
             return;
         }
+        List<Box> row = new ArrayList<>();
         for (Figures.Figure figure : Figures.of(shown, samples, recent)) {
             Box box = boxes.computeIfAbsent(figure.id(), id -> new Box(figure));
-            if (box.getParent() == null) {
-                getChildren().add(box);
-            }
+            row.add(box);
             box.show(figure);
             if (withHistory) {
                 box.sparkline.show(samples, figure.history());
             }
         }
+        ListSync.sync(getChildren(), row);
     }
 
     private static final class Box extends VBox {
         private final Label value = Controls.label("figure-value");
         private final Label detail = Controls.label("figure-detail");
+        private final Label note = Controls.label("caption");
         private final Sparkline sparkline = new Sparkline();
 
         Box(Figures.Figure figure) {
@@ -88,14 +91,20 @@ final class FigureRow extends HBox {
             value.setMinWidth(USE_PREF_SIZE);
             HBox line = new HBox(6, value, detail);
             line.setAlignment(Pos.BASELINE_LEFT);
-            getChildren().addAll(Controls.label("caption", figure.title()), line, sparkline);
+            getChildren()
+                    .addAll(
+                            Controls.label("caption", figure.title()),
+                            line,
+                            figure.id().equals(Figures.QUEUE) ? note : sparkline);
         }
 
         void show(Figures.Figure figure) {
             value.setText(figure.value());
             detail.setText(figure.detail());
+            note.setText(figure.note());
             pseudoClassStateChanged(ALARMING, figure.alarming());
-            setAccessibleText(figure.title() + ": " + figure.value() + " " + figure.detail());
+            setAccessibleText(figure.title() + ": " + figure.value() + " " + figure.detail()
+                    + (figure.note().isEmpty() ? "" : ", " + figure.note()));
         }
     }
 }

@@ -1,17 +1,23 @@
 package org.fulcrum.views.overview;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 
-/** Computes the five figures of the local site from a snapshot and the samples of the last hour. */
+/** Computes the figures of the local site from a snapshot and the samples of the last hour. */
 final class Figures {
+
+    /** The id of the figure that only a site with Slurm has. The archive has no samples of it. */
+    static final String QUEUE = "queue";
 
     /**
      * One figure.
@@ -22,6 +28,7 @@ final class Figures {
      * @param detail the total, or the parts of the value
      * @param alarming whether something is gone or has failed
      * @param history returns the value of a sample, for the sparkline
+     * @param note a line instead of the sparkline, for a figure without samples
      */
     record Figure(
             String id,
@@ -29,7 +36,18 @@ final class Figures {
             String value,
             String detail,
             boolean alarming,
-            ToDoubleFunction<ClusterSample> history) {}
+            ToDoubleFunction<ClusterSample> history,
+            String note) {
+        Figure(
+                String id,
+                String title,
+                String value,
+                String detail,
+                boolean alarming,
+                ToDoubleFunction<ClusterSample> history) {
+            this(id, title, value, detail, alarming, history, "");
+        }
+    }
 
     private Figures() {}
 
@@ -58,12 +76,14 @@ final class Figures {
                 + (lastHour.isEmpty()
                         ? 0
                         : recent.succeededSince(lastHour.getLast().time()));
-        return List.of(
+        int off = cluster.snapshot().off().size();
+        List<Figure> figures = new ArrayList<>(List.of(
                 new Figure(
                         "nodes",
                         "Nodes present",
                         Formats.count(nodes.size() - silent),
-                        "of " + Formats.count(nodes.size() + dead + notResponding)
+                        "of " + Formats.count(nodes.size() + off + dead + notResponding)
+                                + (off == 0 ? "" : ", " + off + " off")
                                 + (dead == 0 ? "" : ", " + dead + " dead")
                                 + (notResponding == 0 ? "" : ", " + notResponding + " not responding"),
                         dead + notResponding + silent > 0,
@@ -97,7 +117,31 @@ final class Figures {
                         lastHour.isEmpty() ? Formats.UNKNOWN : Formats.count(moves),
                         failed == 0 ? "" : "and " + Formats.count(failed) + " failed",
                         false,
-                        sample -> sample.moves() - sample.failedMoves()));
+                        sample -> sample.moves() - sample.failedMoves())));
+        cluster.slurm().overview().map(Figures::queue).ifPresent(figures::add);
+        return figures;
+    }
+
+    private static Figure queue(SlurmOverview slurm) {
+        long processors = slurm.nodes().values().stream()
+                .mapToLong(SlurmOverview.Node::processors)
+                .sum();
+        long allocated = slurm.nodes().values().stream()
+                .mapToLong(SlurmOverview.Node::allocatedProcessors)
+                .sum();
+        boolean answers = slurm.failure().isEmpty();
+        return new Figure(
+                QUEUE,
+                "Slurm's queue",
+                answers ? Formats.count(slurm.waitingJobs()) : Formats.UNKNOWN,
+                !answers ? "no answer" : "waiting",
+                !answers,
+                _ -> 0,
+                !answers
+                        ? PlainText.of(slurm.failure())
+                        : processors == 0
+                                ? ""
+                                : Formats.count(allocated) + " of " + Formats.count(processors) + " CPUs allocated");
     }
 
     private static String number(double value) {

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.views.kit.data.Answer;
+import org.fulcrum.views.kit.data.ClusterDetails;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.map.model.MapModel;
@@ -48,7 +49,11 @@ final class HistoryModel {
         }
         asking = true;
         Answer.deliver(
-                archive.snapshotAt(time).thenApply(SnapshotIndex::new),
+                // A node of release 0.2 has no jobs in its history.
+                archive.snapshotAt(time)
+                        .thenCombine(
+                                archive.jobsAt(time).exceptionally(_ -> List.of()),
+                                (snapshot, jobs) -> new SnapshotIndex(snapshot, ClusterDetails.ofPast(jobs))),
                 fxThread,
                 past -> answered(
                         time, Optional.of(past), Formats.time(past.snapshot().takenAt(), zone)),

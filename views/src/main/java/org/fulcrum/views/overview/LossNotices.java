@@ -1,6 +1,7 @@
 package org.fulcrum.views.overview;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -8,8 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.NodeLoss;
-import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.kit.data.OutageText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /**
@@ -18,10 +20,14 @@ import org.fulcrum.views.kit.data.SnapshotIndex;
  */
 public final class LossNotices {
     private static final int NAMED_NODES = 3;
+    private static final int NAMED_JOBS = 2;
 
     private final Notice.Board notices;
     private final Consumer<String> showNode;
     private Set<String> announced = Set.of();
+    /** The programs that the nodes that are back had lost. A later outage of such a node lists them again. */
+    private Set<ProcessKey> earlier = Set.of();
+
     private boolean first = true;
     private final Map<Notice, List<String>> shown = new HashMap<>();
 
@@ -36,7 +42,10 @@ public final class LossNotices {
         List<NodeLoss> losses = cluster.snapshot().losses();
         List<NodeLoss> fresh = losses.stream()
                 .filter(loss -> !announced.contains(key(loss))
-                        && !(loss.back() && (loss.silent() || announced.contains(loss.node()))))
+                        && !(loss.back()
+                                && (loss.silent()
+                                        || announced.contains(loss.node())
+                                        || earlier.containsAll(keysOf(loss)))))
                 .toList();
         announced = losses.stream().map(LossNotices::key).collect(Collectors.toSet());
         if (!first) {
@@ -47,6 +56,9 @@ public final class LossNotices {
                     fresh.stream().filter(loss -> !loss.silent()).toList());
         }
         first = false;
+        earlier = losses.stream()
+                .flatMap(loss -> keysOf(loss).stream().filter(key -> loss.back() || earlier.contains(key)))
+                .collect(Collectors.toSet());
         withdrawOutdated(cluster);
     }
 
@@ -82,27 +94,41 @@ public final class LossNotices {
         return loss.node() + (loss.silent() ? " silent" : "") + (loss.back() ? " back" : "");
     }
 
-    private static String text(List<NodeLoss> losses) {
+    private static List<ProcessKey> keysOf(NodeLoss loss) {
+        return loss.programs().stream().map(NodeLoss.Program::key).toList();
+    }
+
+    private String text(List<NodeLoss> losses) {
         String nodes = losses.size() > NAMED_NODES
                 ? losses.size() + " nodes"
                 : losses.stream().map(NodeLoss::node).collect(Collectors.joining(", "));
-        long lost = count(losses, NodeLoss::programs);
-        long unreachable = count(losses, NodeLoss::unreachable);
+        List<OutageText.Unit> lost = units(losses, NodeLoss::programs);
+        List<OutageText.Unit> unreachable = units(losses, NodeLoss::unreachable);
         String one = losses.getFirst().silent() ? " is not responding." : " has died.";
         String several = losses.getFirst().silent() ? " are not responding." : " have died.";
         return nodes
                 + (losses.size() == 1 ? one : several)
-                + (lost == 0 ? "" : " " + Formats.quantity(lost, "program is", "programs are") + " lost.")
-                + (unreachable == 0
-                        ? ""
-                        : " " + Formats.quantity(unreachable, "program is", "programs are") + " unreachable.");
+                + sentence(lost, "lost")
+                + sentence(unreachable, "unreachable");
     }
 
-    private static long count(List<NodeLoss> losses, Function<NodeLoss, List<NodeLoss.Program>> programs) {
+    private static String sentence(List<OutageText.Unit> units, String state) {
+        return units.isEmpty()
+                ? ""
+                : " " + OutageText.count(units, "is", "are") + " " + state
+                        + (units.getFirst().isJob() ? ": " + OutageText.names(units, NAMED_JOBS) : "") + ".";
+    }
+
+    /** If both nodes of a program have failed, both losses list the program. */
+    private List<OutageText.Unit> units(List<NodeLoss> losses, Function<NodeLoss, List<NodeLoss.Program>> programs) {
+        Set<ProcessKey> counted = new HashSet<>(earlier);
         return losses.stream()
-                .flatMap(loss -> programs.apply(loss).stream())
-                .map(NodeLoss.Program::key)
-                .distinct()
-                .count();
+                .flatMap(loss -> OutageText.units(
+                        programs.apply(loss).stream()
+                                .filter(program -> counted.add(program.key()))
+                                .toList(),
+                        loss.node())
+                        .stream())
+                .toList();
     }
 }

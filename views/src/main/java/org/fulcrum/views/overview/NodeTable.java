@@ -1,35 +1,45 @@
 package org.fulcrum.views.overview;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import javafx.scene.control.SelectionMode;
+import javafx.scene.control.TableColumn;
 import javafx.scene.input.KeyCode;
 import javafx.scene.layout.StackPane;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.LocalSite;
 import org.fulcrum.views.kit.data.NameOrder;
 import org.fulcrum.views.kit.data.RowMark;
+import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.table.ColumnOrders;
 import org.fulcrum.views.kit.table.IndexedRows;
 import org.fulcrum.views.kit.table.SteadyTable;
+import org.fulcrum.views.map.model.NodeSelection;
 import org.fulcrum.views.map.model.NodeText;
 import org.fulcrum.views.map.model.Trouble;
 import org.jspecify.annotations.Nullable;
 
-/** A sortable table of all nodes, which can take the place of the map. Enter or a double click opens a node. */
+/**
+ * A sortable table of all nodes, which can take the place of the map. Enter or a double click opens a node, and M the
+ * maintenance of the selected nodes.
+ */
 final class NodeTable extends StackPane {
     private static final Comparator<NodeSnapshot> BY_NAME =
             Comparator.comparing(NodeSnapshot::name, NameOrder.INSTANCE);
 
     private final SteadyTable<NodeSnapshot> table = new SteadyTable<>("node-table", this::mark);
     private final ColumnOrders<NodeSnapshot> orders = new ColumnOrders<>(table, BY_NAME);
+    private final TableColumn<NodeSnapshot, String> slurm;
     private @Nullable SnapshotIndex cluster;
 
-    NodeTable(Consumer<String> showNode) {
+    NodeTable(Consumer<String> showNode, NodeSelection selection, Consumer<List<String>> maintain) {
         orders.add(table.addColumn("Node", 70, NodeSnapshot::name), BY_NAME);
         text("Site", 60, NodeSnapshot::site);
         text("State", 80, this::state);
@@ -38,6 +48,15 @@ final class NodeTable extends StackPane {
         number("Stall", 52, node -> Formats.percent(100 * Trouble.stall(node)), Trouble::stall);
         number("Programs", 84, node -> Formats.count(programs(node)), this::programs);
         number("Guests", 66, node -> Formats.count(node.guests()), NodeSnapshot::guests);
+        slurm = orders.add(table.addWideColumn("Slurm", 200, this::slurmLine), Comparator.comparing(this::slurmLine));
+        table.getSelectionModel().setSelectionMode(SelectionMode.MULTIPLE);
+        table.onSelection(() -> {
+            if (table.isFocused()) {
+                selection.set(table.selectedRows(Integer.MAX_VALUE).stream()
+                        .map(NodeSnapshot::name)
+                        .toList());
+            }
+        });
         Runnable open = () -> table.selectedRows(1).forEach(node -> showNode.accept(node.name()));
         table.setAccessibleText("nodes");
         table.setOnSort(event -> render(false));
@@ -49,6 +68,8 @@ final class NodeTable extends StackPane {
         table.setOnKeyPressed(event -> {
             if (event.getCode() == KeyCode.ENTER) {
                 open.run();
+            } else if (event.getCode() == KeyCode.M && !selection.names().isEmpty()) {
+                maintain.accept(selection.names());
             }
         });
         getChildren().add(table);
@@ -67,7 +88,18 @@ final class NodeTable extends StackPane {
         return cluster == null ? 0 : cluster.programsOn(node.name()).size();
     }
 
+    private String slurmLine(NodeSnapshot node) {
+        return Optional.ofNullable(cluster)
+                .filter(latest -> LocalSite.contains(latest, node))
+                .flatMap(latest -> latest.slurm().node(node.name()))
+                .map(SlurmText::line)
+                .orElse("");
+    }
+
     private String state(NodeSnapshot node) {
+        if (cluster != null && cluster.off(node.name()).isPresent()) {
+            return "off";
+        }
         return cluster != null && cluster.isDown(node.name())
                 ? cluster.downWord(node.name())
                 : Freshness.of(node.ageMillis()) == Freshness.SILENT
@@ -76,7 +108,8 @@ final class NodeTable extends StackPane {
     }
 
     private RowMark mark(NodeSnapshot node) {
-        return switch (Trouble.of(node, Optional.ofNullable(cluster).flatMap(latest -> latest.loss(node.name())))) {
+        return switch (cluster == null ? Trouble.NONE : Trouble.of(node, cluster)) {
+            case OFF -> RowMark.FADED;
             case DEAD, LOSSES -> RowMark.LOST;
             case NOT_RESPONDING, SILENT, MEMORY, CROWDED -> RowMark.WARNING;
             case NONE -> RowMark.NONE;
@@ -85,6 +118,7 @@ final class NodeTable extends StackPane {
 
     void show(SnapshotIndex latest) {
         cluster = latest;
+        slurm.setVisible(latest.slurm().overview().isPresent());
         if (getScene() != null) {
             render(table.isHeld());
         }
@@ -94,8 +128,10 @@ final class NodeTable extends StackPane {
         if (cluster != null) {
             table.show(new IndexedRows<>(
                     isHeld
-                            ? table.rows().inSamePlaces(cluster.nodes(), gone -> gone)
-                            : cluster.nodes().stream().sorted(orders.chosen()).toList(),
+                            ? table.rows().inSamePlaces(cluster.allNodes(), gone -> gone)
+                            : cluster.allNodes().stream()
+                                    .sorted(orders.chosen())
+                                    .toList(),
                     NodeSnapshot::name));
         }
     }

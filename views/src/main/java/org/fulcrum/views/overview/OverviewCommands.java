@@ -1,5 +1,6 @@
 package org.fulcrum.views.overview;
 
+import java.util.List;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
 
@@ -12,8 +13,11 @@ public interface OverviewCommands {
     /** Opens the table of programs with only the lost programs. */
     void showLostPrograms();
 
-    /** Opens the pane with the progress of a node's drain. */
-    void showDrain(String node);
+    /** Opens the pane for the maintenance of nodes. Without nodes, it shows the latest rolling reboot. */
+    void maintain(List<String> nodes);
+
+    /** Cancels the handover of a job. */
+    void cancelMove(String id);
 
     /** Opens the pane that detaches a site. */
     void detach(String site);

@@ -1,19 +1,24 @@
 package org.fulcrum.views.overview;
 
 import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import javafx.application.Platform;
 import javafx.geometry.Pos;
+import javafx.scene.control.Button;
 import javafx.scene.control.ToggleButton;
 import javafx.scene.layout.BorderPane;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
-import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.Archive;
+import org.fulcrum.runtime.api.reboot.RebootProgress;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Screen;
+import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.map.MapView;
 import org.fulcrum.views.map.model.MapModel;
@@ -21,17 +26,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The first screen: five figures on top, the map below, and what needs attention beside the map. */
 public final class OverviewView extends BorderPane implements Screen {
-    private static final double MIN_SIDE_WIDTH = 300;
-    private static final double MAX_SIDE_WIDTH = 440;
-    private static final double SIDE_SHARE = 0.22;
 
     private final FigureRow figures;
     private final Attention attention;
-    private final AttentionList attentionList;
+    private final SidePanel side;
+    private final MapModel mapModel;
+    private final Button reboot;
     private final NodeTable nodes;
     private final MapView map;
     private final ToggleButton asTable = new ToggleButton("Table");
     private @Nullable SnapshotIndex shown;
+    private Instant latestReboot = Instant.EPOCH;
     private final HistoryBar history;
 
     /** Creates the screen around a map. The map receives its snapshots from its own controller. */
@@ -46,26 +51,31 @@ public final class OverviewView extends BorderPane implements Screen {
         figures = new FigureRow(archive, clock, fxThread);
         attention = new Attention(commands, recommendations, clock.getZone());
         this.map = map;
-        attentionList = new AttentionList(
-                row -> change(() -> attention.acknowledge(row)), () -> change(attention::showAcknowledged));
-        nodes = new NodeTable(commands::showNode);
+        this.mapModel = mapModel;
+        side = new SidePanel(
+                map,
+                mapModel,
+                new AttentionList(
+                        row -> change(() -> attention.acknowledge(row)), () -> change(attention::showAcknowledged)));
+        nodes = new NodeTable(commands::showNode, mapModel.nodes(), commands::maintain);
+        reboot = Controls.button(
+                "map-reboot", "", () -> commands.maintain(mapModel.nodes().names()));
+        reboot.getStyleClass().addAll("small", "accent");
+        reboot.setVisible(false);
+        Controls.collapseWhenHidden(reboot);
+        map.onRender(this::showChoices);
         history = new HistoryBar(archive, mapModel, clock, fxThread);
         getStyleClass().add("overview");
         setMinSize(0, 0);
-        HBox tools = new HBox(8, history, asTable, map.tools());
+        HBox tools = new HBox(8, history, reboot, asTable, map.tools());
         tools.setAlignment(Pos.CENTER_LEFT);
         tools.getStyleClass().add("map-tools");
         tools.setMinWidth(0);
         HBox.setHgrow(history, Priority.ALWAYS);
-        VBox side = new VBox(map.openJob(), attentionList);
-        VBox.setVgrow(attentionList, Priority.ALWAYS);
-        side.setMinSize(0, 0);
-        attentionList.setMinHeight(0);
-        widthProperty()
-                .subscribe(width -> side.setPrefWidth(
-                        Math.clamp(width.doubleValue() * SIDE_SHARE, MIN_SIDE_WIDTH, MAX_SIDE_WIDTH)));
+        widthProperty().subscribe(width -> side.setWindowWidth(width.doubleValue()));
         setTop(figures);
         BorderPane centre = new BorderPane(map, tools, null, null, null);
+        centre.setViewOrder(-1); // a dragged job stays visible over the shelf
         setCenter(centre);
         setRight(side);
 
@@ -96,12 +106,30 @@ public final class OverviewView extends BorderPane implements Screen {
         nodes.show(cluster);
         history.refresh();
         figures.show(cluster);
-        attentionList.show(attention.of(cluster));
+        side.show(attention.of(cluster));
+        showChoices();
+    }
+
+    /** Updates what depends on the user's choices on the map. */
+    private void showChoices() {
+        side.render();
+        RebootProgress progress = shown == null ? RebootProgress.NONE : shown.reboot();
+        if (progress.isRunning() && !progress.started().equals(latestReboot)) {
+            latestReboot = progress.started();
+            mapModel.nodes().set(List.of());
+        }
+        int selected = mapModel.nodes().names().size();
+        reboot.setVisible(progress.isRunning() || selected > 1);
+        reboot.setText(
+                progress.isRunning()
+                        ? "Rolling reboot: " + progress.count(RebootStage.DONE) + " of "
+                                + progress.nodes().size() + " done"
+                        : "Reboot " + Formats.count(selected) + " nodes…");
     }
 
     /** Shows whether the console receives news of the cluster. */
     public void showConnected(boolean connected) {
-        attentionList.showConnected(connected);
+        side.showConnected(connected);
     }
 
     /** Returns to the map of the present. */

@@ -19,7 +19,7 @@ final class Sparkline extends Region {
     /** Samples that are farther apart are not connected. */
     private static final Duration MAX_GAP = Duration.ofMinutes(2);
 
-    private static final double HEIGHT = 20;
+    private static final double HEIGHT = 16;
 
     private final Path line = new Path();
     private List<ClusterSample> samples = List.of();

@@ -1,72 +1,106 @@
 package org.fulcrum.views.plan;
 
-import atlantafx.base.controls.ModalPane;
+import java.util.List;
 import java.util.Optional;
-import javafx.application.Platform;
+import java.util.stream.Stream;
 import javafx.scene.Node;
-import javafx.scene.layout.StackPane;
+import javafx.scene.input.KeyCode;
+import javafx.scene.input.KeyEvent;
+import javafx.scene.layout.VBox;
+import org.fulcrum.views.kit.ModalLayer;
+import org.fulcrum.views.kit.table.ListSync;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Layer on top of the console's screens. Shows a plan pane while the model has a node or site to show. When the pane
- * closes, the keyboard focus returns to its previous place.
- */
-public final class PlanLayer extends StackPane {
-    /** Min distance between the pane and the upper and lower edge, in pixels. */
+/** Layer on top of the console's screens. Shows the plan pane whose model has last got a node or site to show. */
+public final class PlanLayer extends ModalLayer {
+    /** Min distance between the frame and the lower edge, in pixels. */
     private static final double MARGIN = 8;
 
-    private final PlanModel model;
-    private final PlanController controller;
-    private final PlanView view;
-    private final ModalPane pane = new ModalPane();
-    private @Nullable String shownSubject;
-    private @Nullable Node previousFocus;
+    /** Part of the layer's height above a frame with a header. */
+    private static final double TOP_SHARE = 0.04;
 
-    /** Creates an empty layer. */
+    /** A pane with its model and its controller. */
+    public record Plan(PlanModel model, PlanController controller, PlanView view) {}
+
+    private final VBox frame = new VBox(12);
+    private final List<Node> header;
+    private @Nullable Plan shown;
+    private String shownSubject = "";
+
+    /** Creates an empty layer for one pane. */
     public PlanLayer(PlanModel model, PlanController controller, PlanView view) {
-        this.model = model;
-        this.controller = controller;
-        this.view = view;
-        // Hide this layer while no pane is shown. An empty ModalPane stays visible and only moves behind its siblings.
-        // This ModalPane has no siblings, so it would receive all mouse presses.
-        visibleProperty().bind(pane.displayProperty());
-        pane.setInTransitionFactory(null);
-        pane.setOutTransitionFactory(null);
-        pane.displayProperty().subscribe(this::displayChanged);
-        heightProperty().subscribe(height -> view.limitHeight(height.doubleValue() - 2 * MARGIN));
-        getChildren().add(pane);
-        model.onChange(this::render);
+        this(List.of(), List.of(new Plan(model, controller, view)));
     }
 
-    /** Updates the pane. Shows or hides the pane if its subject has changed. */
-    private void render() {
-        view.render();
-        Optional<String> wanted = model.subject();
-        if (wanted.isPresent() && !wanted.get().equals(shownSubject)) {
-            previousFocus = getScene() == null ? null : getScene().getFocusOwner();
-            shownSubject = wanted.get();
-            pane.show(view);
-            Platform.runLater(view::setInitialFocus);
-        } else if (wanted.isEmpty() && shownSubject != null) {
-            pane.hide(true);
+    /** Creates an empty layer for several panes, which take turns below a header. */
+    public PlanLayer(List<Node> header, List<Plan> plans) {
+        this.header = header;
+        frame.getStyleClass().add("plan-frame");
+        frame.setMaxSize(USE_PREF_SIZE, USE_PREF_SIZE);
+        // This is a filter, because a text field in the pane would consume the key.
+        frame.addEventFilter(KeyEvent.KEY_PRESSED, event -> {
+            if (event.getCode() == KeyCode.ESCAPE) {
+                close();
+                event.consume();
+            }
+        });
+        if (!header.isEmpty()) {
+            alignAtTop();
+            frame.translateYProperty()
+                    .bind(heightProperty().map(height -> Math.floor(height.doubleValue() * TOP_SHARE)));
         }
+        heightProperty().subscribe(this::limitHeight);
+        plans.forEach(plan -> plan.model().onChange(() -> render(plan)));
     }
 
-    /**
-     * Restores the keyboard focus after the pane was hidden. If the user hid the pane with Escape or a click outside,
-     * also closes the pane in the model.
-     */
-    private void displayChanged(boolean isDisplayed) {
-        if (isDisplayed || shownSubject == null) {
+    private void render(Plan plan) {
+        plan.view().render();
+        Optional<String> subject = plan.model().subject();
+        Plan before = shown;
+        if (subject.isEmpty()) {
+            if (plan.equals(before)) {
+                close();
+            }
             return;
         }
-        shownSubject = null;
-        if (model.subject().isPresent()) {
-            controller.close();
+        if (plan.equals(before) && subject.get().equals(shownSubject)) {
+            return;
         }
-        Node owner = previousFocus;
-        if (owner != null) {
-            owner.requestFocus();
+        shown = plan;
+        shownSubject = subject.get();
+        ListSync.sync(
+                frame.getChildren(),
+                Stream.concat(header.stream(), Stream.of(plan.view())).toList());
+        if (before != null && !before.equals(plan)) {
+            before.controller().close();
+        }
+        plan.view().reset();
+        open(frame, () -> {
+            if (header.stream().noneMatch(Node::isFocusWithin)) {
+                plan.view().takeFocus();
+            }
+        });
+        limitHeight();
+    }
+
+    private void limitHeight() {
+        if (shown != null) {
+            double width = shown.view().getPrefWidth();
+            double taken = frame.getInsets().getTop()
+                    + frame.getInsets().getBottom()
+                    + header.stream()
+                            .mapToDouble(part -> part.prefHeight(width) + frame.getSpacing())
+                            .sum();
+            shown.view().limitHeight(getHeight() - frame.getTranslateY() - taken - 2 * MARGIN);
+        }
+    }
+
+    @Override
+    protected void closed() {
+        Plan plan = shown;
+        shown = null;
+        if (plan != null && plan.model().subject().isPresent()) {
+            plan.controller().close();
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.fulcrum.views.plan;
 
+import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -129,5 +130,12 @@ public abstract class PlanModel {
     final void orderFailed(String why) {
         error = why;
         orderAnswered();
+    }
+
+    /** Replaces the ids of jobs in lines of a node by their names. */
+    public final List<String> withNames(List<String> lines) {
+        return index().map(
+                        cluster -> lines.stream().map(cluster.jobs()::withNames).toList())
+                .orElse(lines);
     }
 }

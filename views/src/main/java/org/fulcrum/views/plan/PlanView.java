@@ -4,9 +4,10 @@ import javafx.scene.Node;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
 import javafx.scene.control.ProgressBar;
-import javafx.scene.input.KeyCode;
-import javafx.scene.input.KeyEvent;
+import javafx.scene.control.TextField;
+import javafx.scene.control.TextFormatter;
 import javafx.scene.layout.HBox;
+import javafx.scene.layout.Priority;
 import javafx.scene.layout.Region;
 import javafx.scene.layout.VBox;
 import org.fulcrum.views.kit.AgeLabel;
@@ -25,6 +26,9 @@ public abstract class PlanView extends VBox {
     private final Label title;
     private final AgeLabel age = new AgeLabel();
     private double heightLimit = Double.MAX_VALUE;
+
+    /** Width of the panes for a maintenance, in pixels. */
+    protected static final double WIDE = 820;
 
     /** One sentence about the state of the node or site. */
     protected final Label headline;
@@ -72,7 +76,7 @@ public abstract class PlanView extends VBox {
         progress.setId(id + "-progress");
         progress.setMaxWidth(Double.MAX_VALUE);
         error.setGraphic(new FontIcon(Feather.ALERT_TRIANGLE));
-        addEventFilter(KeyEvent.KEY_PRESSED, this::closeOnEscape);
+
         getChildren().addAll(parts);
         Controls.collapseWhenHidden(age, note, progress, error, revert, confirm);
     }
@@ -87,14 +91,6 @@ public abstract class PlanView extends VBox {
     protected final double computePrefHeight(double width) {
         double fixedWidth = getPrefWidth();
         return Math.max(super.computeMinHeight(fixedWidth), Math.min(heightLimit, super.computePrefHeight(fixedWidth)));
-    }
-
-    /** Closes the pane on Escape. This is an event filter, because a text field in the pane would consume the key. */
-    private void closeOnEscape(KeyEvent event) {
-        if (event.getCode() == KeyCode.ESCAPE) {
-            controller.close();
-            event.consume();
-        }
     }
 
     /** Creates the first row: the title, a badge, and the age of the information. */
@@ -113,8 +109,13 @@ public abstract class PlanView extends VBox {
         return buttons;
     }
 
-    /** Sets the keyboard focus after the pane was opened. */
-    protected abstract void setInitialFocus();
+    /** Clears the fields, because the pane was opened. */
+    protected void reset() {}
+
+    /** Takes the keyboard focus after the pane was opened, and whenever the focused control has vanished. */
+    protected void takeFocus() {
+        close.requestFocus();
+    }
 
     /** Updates the pane from the model. */
     public final void render() {
@@ -153,5 +154,18 @@ public abstract class PlanView extends VBox {
         revert.setVisible(canRevert);
         revert.setDisable(confirm.isDisable());
         close.setText(canConfirm ? "Cancel" : "Close");
+    }
+
+    /** Creates a field for the reason of an order. Enter presses the button that sends the order. */
+    protected final TextField reasonField(int maxChars) {
+        TextField field = new TextField();
+        field.setId(id + "-reason");
+        field.setPromptText("for example: new memory");
+        field.setAccessibleText("reason");
+        field.setTextFormatter(
+                new TextFormatter<>(change -> change.getControlNewText().length() <= maxChars ? change : null));
+        field.setOnAction(event -> confirm.fire());
+        HBox.setHgrow(field, Priority.ALWAYS);
+        return field;
     }
 }

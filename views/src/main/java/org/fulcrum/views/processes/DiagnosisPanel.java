@@ -108,7 +108,13 @@ final class DiagnosisPanel extends ScrollPane {
         obstacle.setText("Cannot move: " + NodeWords.of(entry.obstacle(cluster)));
         obstacle.setVisible(!entry.obstacle(cluster).isEmpty());
         if (entry.job().isPresent()) {
-            showOnly(summary(entry.job().get()));
+            JobEntry whole = entry.job().get();
+            if (whole.job().members().size() == 1 && whole.isGroup()) {
+                show(cluster, ProgramEntry.of(whole.processes().getFirst(), cluster));
+                name.setText(entry.name());
+            } else {
+                showOnly(summary(whole));
+            }
             return;
         }
         ProcessSnapshot program = entry.running();

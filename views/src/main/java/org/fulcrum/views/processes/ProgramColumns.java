@@ -102,7 +102,7 @@ final class ProgramColumns {
         int rank = jobs.rank(row.key());
         return (JobTree.parentOf(row, jobs).isPresent() ? "      " : "")
                 + (rank < 0 ? "" : "rank " + rank + "  ")
-                + row.name();
+                + (row.running() == null ? row.nameIn(cluster.get().orElseThrow()) : row.name());
     }
 
     private String state(ProgramEntry row) {

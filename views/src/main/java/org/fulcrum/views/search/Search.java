@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -56,16 +55,16 @@ final class Search {
     }
 
     private Stream<Match> nodes() {
-        return bestOf(Stream.concat(
-                        cluster.nodes().stream().map(NodeSnapshot::name),
-                        cluster.snapshot().losses().stream().map(NodeLoss::node)))
+        return bestOf(cluster.allNodes().stream().map(NodeSnapshot::name))
                 .map(name -> new Match.OfNode(
                         name,
                         "node, "
-                                + (cluster.isDown(name)
-                                        ? cluster.downWord(name)
-                                        : Formats.quantity(
-                                                cluster.programsOn(name).size(), "program"))));
+                                + (cluster.off(name).isPresent()
+                                        ? "off"
+                                        : cluster.isDown(name)
+                                                ? cluster.downWord(name)
+                                                : Formats.quantity(
+                                                        cluster.programsOn(name).size(), "program"))));
     }
 
     private Stream<Match> users() {
@@ -78,8 +77,13 @@ final class Search {
 
     private Stream<Match> programs() {
         return cluster.snapshot().processes().stream()
-                .filter(program -> matches(
-                        String.join("\n", program.key().toString(), program.node(), program.user(), program.command())))
+                .filter(program -> matches(String.join(
+                        "\n",
+                        program.key().toString(),
+                        program.node(),
+                        program.user(),
+                        program.command(),
+                        cluster.jobNameOf(program.key()).orElse(""))))
                 .limit(MAX_PROGRAMS)
                 .map(program -> new Match.OfProgram(
                         program.key(),

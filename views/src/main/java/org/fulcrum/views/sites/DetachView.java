@@ -46,7 +46,7 @@ public final class DetachView extends PlanView {
      * Sets the keyboard focus to the Detach button if the pane asks for confirmation, otherwise to the Close button.
      */
     @Override
-    protected void setInitialFocus() {
+    protected void takeFocus() {
         if (model.stage() == DetachStage.CONFIRMING) {
             confirm.requestFocus();
         } else {

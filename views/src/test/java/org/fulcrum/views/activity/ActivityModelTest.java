@@ -32,7 +32,7 @@ class ActivityModelTest {
         assertEquals(ActivityModel.State.SUCCEEDED, row.state());
         assertEquals("moved: 96.0 MiB in 412 ms, frozen 38.5 ms", row.detail());
         assertEquals("21 s ago", row.age());
-        assertEquals("n1#3", row.key());
+        assertEquals("n1:7#3", row.key());
     }
 
     @Test

@@ -88,8 +88,9 @@ class DecisionsModelTest {
     }
 
     @Test
-    void aRowShowsThatItsProgramHasMovedOrEnded() {
+    void aRowUnderThePointerShowsThatItsProgramHasMovedOrEnded() {
         applySnapshot("manual", RECOMMENDATION);
+        steady.hold(true);
         apply(new ClusterBuilder().processes(Samples.process("n1", 7, "n3")));
         assertTrue(model.rows().getFirst().done());
         apply(new ClusterBuilder());

@@ -96,4 +96,12 @@ class SteadyRecommendationsTest {
                 "The situation has changed: " + why + ". xz -T2 /srv/lib.tar (n1:7) was not moved.",
                 notices.getLast().text());
     }
+
+    @Test
+    void aMoveThatIsMadeIsNoLongerRecommended() {
+        after(0, cluster(TO_N2));
+        after(1, new ClusterBuilder().processes(Samples.process("n1", 7, "n2")).recommendations(TO_N2));
+
+        assertEquals(List.of(), steady.shown());
+    }
 }

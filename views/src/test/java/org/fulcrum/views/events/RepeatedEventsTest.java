@@ -26,7 +26,8 @@ class RepeatedEventsTest {
                 result,
                 "n" + minutesAgo + " is full",
                 List.of(),
-                "");
+                "",
+                Optional.empty());
     }
 
     @Test

@@ -48,7 +48,7 @@ class MaintenanceControllerTest {
         operator.jobs.answer(
                 "plan n1",
                 new SwitchOffPlan(
-                        List.of(new SwitchOffPlan.Step("j-1", "sim", "n2", 1, 1, List.of(), true, List.of())),
+                        List.of(new SwitchOffPlan.Step("j-1", "sim", "n2", 1, 1, List.of(), true, List.of(), false)),
                         List.of(),
                         List.of()));
         operator.planRequests.getFirst().complete(new DrainPlan("n1", List.of(), List.of(), 0, 0));
@@ -105,7 +105,7 @@ class MaintenanceControllerTest {
                 "plan n1 hibernate",
                 new SwitchOffPlan(
                         List.of(new SwitchOffPlan.Step(
-                                "j-1", "sim", MoveCost.STORAGE, 1, 1, List.of(), false, List.of())),
+                                "j-1", "sim", MoveCost.STORAGE, 1, 1, List.of(), false, List.of(), false)),
                         List.of(),
                         List.of()));
         operator.planRequests.getLast().complete(new DrainPlan("n1", List.of(), List.of(), 0, 0));

@@ -211,12 +211,13 @@ class MapWindowTest extends MapWindow {
     }
 
     @Test
-    void theMenuOfACardDrainsItsNode(FxRobot robot) throws TimeoutException {
+    void theMenuAndTheButtonOfACardOpenItsMaintenance(FxRobot robot) throws TimeoutException {
         robot.rightClickOn(CARD_N2 + " .node-name");
-        until(() -> robot.lookup("#node-drain").tryQuery().isPresent());
+        until(() -> robot.lookup("#node-maintain").tryQuery().isPresent());
         assertTrue(hasPseudoClass(robot, "#node-open", "disabled"), "the node already takes processes");
-        robot.clickOn("#node-drain");
-        until(() -> commands.recorded.equals(List.of("drain n2")));
+        robot.clickOn("#node-maintain");
+        robot.clickOn(CARD_N1 + " .card-maintain");
+        until(() -> commands.recorded.equals(List.of("maintain [n2]", "maintain [n1]")));
     }
 
     @SecondTier
@@ -226,11 +227,10 @@ class MapWindowTest extends MapWindow {
         robot.moveTo(CARD_N1 + " .node-name");
         robot.interact(() -> robot.lookup(CARD_N2).query().requestFocus());
         robot.press(KeyCode.SHIFT).type(KeyCode.F10).release(KeyCode.SHIFT);
-        until(() -> isFocused(robot, "#node-prepare"));
-        robot.type(KeyCode.DOWN, KeyCode.DOWN);
-        until(() -> isFocused(robot, "#node-cordon"));
+        until(() -> isFocused(robot, "#node-maintain"));
+
         robot.type(KeyCode.ENTER);
-        until(() -> commands.recorded.equals(List.of("cordon n2")));
+        until(() -> commands.recorded.equals(List.of("maintain [n2]")));
     }
 
     /** Creates the key event directly, because the keyboard of Xvfb has no menu key. */
@@ -241,9 +241,9 @@ class MapWindowTest extends MapWindow {
         robot.moveTo(CARD_N1 + " .node-name");
         robot.interact(() -> robot.lookup(CARD_N2).query().requestFocus());
         robot.interact(() -> Event.fireEvent(robot.lookup(CARD_N2).query(), menuKey));
-        until(() -> isFocused(robot, "#node-prepare"));
+        until(() -> isFocused(robot, "#node-maintain"));
         robot.type(KeyCode.ENTER);
-        until(() -> commands.recorded.equals(List.of("prepare n2")));
+        until(() -> commands.recorded.equals(List.of("maintain [n2]")));
     }
 
     @Test
@@ -251,7 +251,6 @@ class MapWindowTest extends MapWindow {
         show(Samples.cluster(Samples.draining(4)));
         until(() -> text(robot, CARD_N2).contains("draining, 4 left"));
         robot.interact(() -> robot.lookup(CARD_N2).query().requestFocus());
-        robot.type(KeyCode.C);
         robot.type(KeyCode.O);
         until(() -> commands.recorded.equals(List.of("open n2")));
     }
@@ -272,7 +271,8 @@ class MapWindowTest extends MapWindow {
 
     @Test
     void aCardShowsTheSpeedOfItsProcessors(FxRobot robot) {
-        assertTrue(text(robot, CARD_N2).contains("4 CPUs at 2600 MHz, speed 0.90"));
+        assertTrue(
+                text(robot, CARD_N2).matches("(?s).*4 CPUs at 2600 MHz,\\W+speed 0.90.*"), () -> text(robot, CARD_N2));
     }
 
     @Test
@@ -295,5 +295,15 @@ class MapWindowTest extends MapWindow {
         assertNotEquals(light, cardBackground(robot));
         robot.interact(() -> Theme.LIGHT.apply(scene));
         assertEquals(light, cardBackground(robot));
+    }
+
+    @Test
+    void selectedNodesShareOneMaintenance(FxRobot robot) throws TimeoutException {
+        robot.clickOn(CARD_N2 + " .node-name")
+                .press(KeyCode.CONTROL)
+                .clickOn(CARD_N1 + " .node-name")
+                .release(KeyCode.CONTROL)
+                .type(KeyCode.M);
+        until(() -> commands.recorded.equals(List.of("maintain [n1, n2]")));
     }
 }

@@ -43,7 +43,8 @@ class NodeWindowTest {
     @Start
     void start(Stage stage) {
         archive.events.addAll(List.of(ScriptedArchive.move(900, 7, "n2"), ScriptedArchive.death(60, "n3")));
-        view = new NodeView(archive, commands, commands, new HomePalette(), new ManualClock(), Runnable::run);
+        view = new NodeView(
+                archive, new ScriptedJobs(), commands, commands, new HomePalette(), new ManualClock(), Runnable::run);
         Scene scene = new Scene(view, 1024, 470);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);
@@ -61,8 +62,8 @@ class NodeWindowTest {
         assertEquals("safe to switch off: no, 2 jobs need it", text(robot, "#node-switch-off"));
         robot.clickOn("#node-filter").write("2").type(KeyCode.ENTER);
         until(() -> text(robot, "#node-program-count").equals("2 programs here (2 guests)"));
-        robot.clickOn("8").clickOn("#node-move").clickOn("#node-screen-drain");
-        until(() -> commands.orders.equals(List.of("choose [n1:8]", "drain n2")));
+        robot.clickOn("8").clickOn("#node-move").clickOn("#node-screen-maintain");
+        until(() -> commands.orders.equals(List.of("choose [n1:8]", "maintain [n2]")));
     }
 
     @Test
@@ -80,7 +81,7 @@ class NodeWindowTest {
     @Test
     void deadNodesAndNodesOfOtherSitesCannotBeDrained(FxRobot robot) {
         runAndWait(() -> view.select("n4"));
-        assertTrue(robot.lookup("#node-screen-drain").query().isDisabled());
+        assertTrue(robot.lookup("#node-screen-maintain").query().isDisabled());
         runAndWait(() -> {
             view.show(new ClusterBuilder()
                     .losses(Samples.death("n3", Samples.process("n1", 9, "n3")))
@@ -88,7 +89,7 @@ class NodeWindowTest {
             view.select("n3");
         });
         assertEquals("Died at 2026-01-02 04:03:05 CET. 1 program was lost with it.", text(robot, "#node-state"));
-        assertTrue(robot.lookup("#node-screen-drain").query().isDisabled());
+        assertTrue(robot.lookup("#node-screen-maintain").query().isDisabled());
         assertEquals(
                 1, robot.lookup("#node-programs").queryTableView().getItems().size());
     }

@@ -64,7 +64,7 @@ class AttentionTest {
                         .toList());
         rows.forEach(row -> row.action().callback().run());
         assertEquals(
-                List.of("showNode n3", "dismiss n3", "apply " + move, "showDrain n2", "detach b", "apply " + move),
+                List.of("showNode n3", "dismiss n3", "apply " + move, "maintain [n2]", "detach b", "apply " + move),
                 calls);
     }
 

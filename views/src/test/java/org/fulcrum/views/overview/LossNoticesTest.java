@@ -47,6 +47,17 @@ class LossNoticesTest {
         assertEquals(List.of("40 nodes have died."), texts);
     }
 
+    @Test
+    void oldLossesAreNotAnnouncedAgainWithALaterOutage() {
+        NodeLoss death = Samples.death("n2", Samples.process("n2", 9, "n2"));
+        NodeLoss back = new NodeLoss("n2", "a", death.since(), true, death.programs());
+        show(back);
+
+        show(new NodeLoss("n2", "a", death.since().plusSeconds(600), false, death.programs()));
+
+        assertEquals(List.of("n2 has died."), texts);
+    }
+
     private void show(NodeLoss... losses) {
         notices.apply(new SnapshotIndex(new ClusterBuilder().losses(losses).build()));
     }

@@ -12,11 +12,30 @@ import java.util.Optional;
  * @param obstacles why single processes cannot move, by pid
  * @param switchOff whether the machine is safe to switch off; empty from a node of release 0.2
  */
-public record HomeJobs(List<JobSnapshot> jobs, Map<Integer, String> obstacles, Optional<SwitchOffAnswer> switchOff) {
+public record HomeJobs(
+        List<JobSnapshot> jobs, Map<Integer, String> obstacles, Optional<SwitchOffAnswer> switchOff, Traits traits) {
+    /**
+     * The facts about the node that decide what a console offers.
+     *
+     * @param canStore whether the node has a checkpoint directory
+     * @param drainsJobs whether a drain of whole jobs is ordered
+     * @param hibernates whether that drain stores the jobs for which no node has room
+     */
+    public record Traits(boolean isOfSlurm, boolean canStore, boolean drainsJobs, boolean hibernates) {
+        /** The traits of a node that has not answered, or that runs release 0.2. */
+        public static final Traits NONE = new Traits(false, false, false, false);
+    }
+
     /** Copies the collections. */
     public HomeJobs {
         jobs = List.copyOf(jobs);
         obstacles = Map.copyOf(obstacles);
         switchOff = Objects.requireNonNullElse(switchOff, Optional.empty());
+        traits = Objects.requireNonNullElse(traits, Traits.NONE);
+    }
+
+    /** Creates a report without traits. */
+    public HomeJobs(List<JobSnapshot> jobs, Map<Integer, String> obstacles, Optional<SwitchOffAnswer> switchOff) {
+        this(jobs, obstacles, switchOff, Traits.NONE);
     }
 }

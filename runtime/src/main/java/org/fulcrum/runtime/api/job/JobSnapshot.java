@@ -16,6 +16,8 @@ import java.util.Optional;
  * @param obstacle why the job cannot get a new home; empty if nothing is known to prevent this
  * @param warnings what the job may notice at a new home; empty from a node of release 0.2
  * @param image empty unless the job is in the checkpoint directory
+ * @param slurmId empty if the job is no job of Slurm
+ * @param waiting empty unless the job waits for Slurm while it has processes
  */
 public record JobSnapshot(
         JobKey key,
@@ -28,7 +30,9 @@ public record JobSnapshot(
         Optional<End> end,
         String obstacle,
         List<String> warnings,
-        Optional<Image> image) {
+        Optional<Image> image,
+        String slurmId,
+        Optional<JobWait> waiting) {
     /**
      * A process of a job.
      *
@@ -49,9 +53,11 @@ public record JobSnapshot(
         members = List.copyOf(members);
         warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
         image = Objects.requireNonNullElse(image, Optional.empty());
+        slurmId = Objects.requireNonNullElse(slurmId, "");
+        waiting = Objects.requireNonNullElse(waiting, Optional.empty());
     }
 
-    /** Creates a job that is not stored. */
+    /** Creates a job that is not stored, and is no job of Slurm. */
     public JobSnapshot(
             JobKey key,
             String name,
@@ -63,6 +69,19 @@ public record JobSnapshot(
             Optional<End> end,
             String obstacle,
             List<String> warnings) {
-        this(key, name, state, user, command, members, started, end, obstacle, warnings, Optional.empty());
+        this(
+                key,
+                name,
+                state,
+                user,
+                command,
+                members,
+                started,
+                end,
+                obstacle,
+                warnings,
+                Optional.empty(),
+                "",
+                Optional.empty());
     }
 }

@@ -19,6 +19,7 @@ public record SwitchOffPlan(List<Step> jobs, List<NodeNeed> needs, List<String> 
      * @param obstacles why the job would stay
      * @param usesStream whether the job would still need the node for a terminal or a pipe
      * @param warnings what the job may notice at its new home
+     * @param lacksRoom whether the job would stay only because no node has room, so that hibernation would help
      */
     public record Step(
             String id,
@@ -28,7 +29,8 @@ public record SwitchOffPlan(List<Step> jobs, List<NodeNeed> needs, List<String> 
             double millis,
             List<String> obstacles,
             boolean usesStream,
-            List<String> warnings) {
+            List<String> warnings,
+            boolean lacksRoom) {
         /** Copies the warnings. The JSON of release 0.2 has none. */
         public Step {
             warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));

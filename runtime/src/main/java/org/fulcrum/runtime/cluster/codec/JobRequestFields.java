@@ -35,7 +35,8 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
         CHECK_STORE,
         CANCEL_HANDOVER,
         PREEMPT,
-        REBOOT
+        REBOOT,
+        SURVEY_SLURM
     }
 
     private JobRequestFields(Kind kind, String job, String text) {
@@ -78,6 +79,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case JobRequest.CheckStore r -> new JobRequestFields(Kind.CHECK_STORE, "", 0, "", 0, r.reseals(), false);
             case JobRequest.CancelHandover r ->
                 new JobRequestFields(Kind.CANCEL_HANDOVER, r.job(), r.pid(), "", 0, false, false);
+            case JobRequest.SurveySlurm r -> new JobRequestFields(Kind.SURVEY_SLURM, "", r.node());
             case JobRequest.Preempt r -> new JobRequestFields(Kind.PREEMPT, r.slurmId(), "");
             case JobRequest.Reboot r ->
                 new JobRequestFields(Kind.REBOOT, "", 0, r.json(), STEPS.indexOf(r.step()), false, false);
@@ -108,6 +110,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case KILL_STORED -> new JobRequest.KillStored(job, number);
             case CHECK_STORE -> new JobRequest.CheckStore(first);
             case CANCEL_HANDOVER -> new JobRequest.CancelHandover(job, pid);
+            case SURVEY_SLURM -> new JobRequest.SurveySlurm(text);
             case PREEMPT -> new JobRequest.Preempt(job);
             case REBOOT -> {
                 if (number < 0 || number >= STEPS.size()) {

@@ -20,6 +20,7 @@ public sealed interface JobRequest {
         return !(this instanceof OfStorage
                 || this instanceof CancelHandover
                 || this instanceof Preempt
+                || this instanceof SurveySlurm
                 || this instanceof Reboot
                 || this instanceof Drain drain && drain.options.hibernates
                 || this instanceof DrainPlan plan && plan.options.hibernates);
@@ -85,6 +86,11 @@ public sealed interface JobRequest {
 
     /** Tells the home of a Slurm job that Slurm preempts the job. */
     record Preempt(String slurmId) implements JobRequest {}
+
+    /**
+     * Returns Slurm's nodes and jobs as a console needs them: one node completely, or all nodes if the name is empty.
+     */
+    record SurveySlurm(String node) implements JobRequest {}
 
     /** A part of a rolling reboot. The package {@code node.reboot} defines the JSON of each step. */
     record Reboot(Step step, String json) implements JobRequest {

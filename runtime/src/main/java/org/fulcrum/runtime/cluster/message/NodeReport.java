@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.platform.NodeReading;
 
 /**
@@ -187,6 +188,13 @@ public record NodeReport(
                 availability,
                 recommendations,
                 partners);
+    }
+
+    /** Returns whether no program runs on this member, and none has it as its home. */
+    public boolean isEmpty() {
+        return unlistedProcesses == 0
+                && guests.isEmpty()
+                && homes.stream().allMatch(home -> home.residency() == Residency.LOST);
     }
 
     /** Returns whether a move of this report has copied memory in rounds. */

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.api.unit.ByteSize;
 
 /**
  * Decides on the target node whether it accepts a process. Only the target knows its current load, with all processes
@@ -46,10 +47,10 @@ public final class AdmissionRule {
         if (!Candidates.fits(self, process, parameters.room())) {
             return Optional.of(String.format(
                     Locale.ROOT,
-                    "%s has %.0f %% of its memory in use; %.0f MB more would leave too little free memory",
+                    "%s has %.0f %% of its memory in use; %s more would leave too little free memory",
                     self.name(),
                     100 * self.memoryUse(),
-                    process.bytes() / 1e6));
+                    ByteSize.of(process.bytes())));
         }
         int rank = rules.rank(self.site(), process.homeSite());
         boolean outranked = processes.stream().anyMatch(p -> rules.rank(self.site(), p.homeSite()) < rank);

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.fulcrum.runtime.api.unit.ByteSize;
 
 /**
  * Selects the best node for one process. This is the node where the process runs fastest; of nearly equal nodes, the
@@ -53,7 +54,7 @@ public final class BestNode {
         if (there.isEmpty()) {
             return new Choice(
                     current.map(NodeView::name),
-                    "no other node has a recent report and " + megabytes(process.bytes()) + " of free memory");
+                    "no other node has a recent report and " + ByteSize.of(process.bytes()) + " of free memory");
         }
         if (now.isPresent() && !isBetter(there.get(), now.get())) {
             return new Choice(
@@ -104,9 +105,5 @@ public final class BestNode {
     private static String describe(Estimate p) {
         return String.format(
                 Locale.ROOT, "%s; pace %.3g, cost %.3g", Candidates.describe(p.node()), p.pace(), p.cost());
-    }
-
-    private static String megabytes(long bytes) {
-        return String.format(Locale.ROOT, "%.0f MB", bytes / 1e6);
     }
 }

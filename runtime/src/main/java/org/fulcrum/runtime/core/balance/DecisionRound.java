@@ -3,6 +3,7 @@ package org.fulcrum.runtime.core.balance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.fulcrum.runtime.api.unit.ByteSize;
 
 /**
  * The state of one decision round of a node. Moves that were decided earlier in the round count as done. Each round
@@ -80,11 +81,11 @@ final class DecisionRound {
         reasons.add(String.format(
                 Locale.ROOT,
                 "it has worked for %.1f s and is assumed to work as long again: it saves %.1f s"
-                        + " for a move of %.2f s (%.0f MB)",
+                        + " for a move of %.2f s (%s)",
                 p.workedSeconds(),
                 move.gainSeconds(),
                 move.moveSeconds(),
-                p.bytes() / 1e6));
+                ByteSize.of(p.bytes())));
         reasons.add("from " + Candidates.describe(self) + " to " + Candidates.describe(move.to()));
         decisions.add(new Decision(
                 p.id(),

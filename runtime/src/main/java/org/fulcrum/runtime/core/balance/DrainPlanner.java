@@ -3,10 +3,10 @@ package org.fulcrum.runtime.core.balance;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.api.unit.ByteSize;
 
 /**
  * Plans how a node is emptied. The largest process leaves first. Each process goes to the node where its cost is
@@ -75,10 +75,8 @@ public final class DrainPlanner {
         if (move.isEmpty()) {
             staying.add(new DrainSteps.StayingProcess(
                     process.id(),
-                    String.format(
-                            Locale.ROOT,
-                            "no node that accepts it has a recent report and enough free memory for its %.0f MB",
-                            process.bytes() / 1e6)));
+                    "no node that accepts it has a recent report and enough free memory for its "
+                            + ByteSize.of(process.bytes())));
             return;
         }
         copySeconds += move.get().copySeconds();

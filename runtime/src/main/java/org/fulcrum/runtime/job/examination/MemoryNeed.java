@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.proc.KernelText;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -79,7 +80,7 @@ public record MemoryNeed(Set<Integer> heirs, long savedBytes, long copiedBytes) 
                 ? Optional.empty()
                 : Optional.of(Obstacle.MEMORY.warning(
                         "processes without a common parent in the job share memory since a fork, and need "
-                                + megabytes(copiedBytes) + " more as separate copies"));
+                                + ByteSize.of(copiedBytes) + " more as separate copies"));
     }
 
     /** Returns a blocker if the copies make a captured job exceed its limit. The limit 0 means none. */
@@ -88,11 +89,7 @@ public record MemoryNeed(Set<Integer> heirs, long savedBytes, long copiedBytes) 
                 ? Optional.empty()
                 : Optional.of(Obstacle.MEMORY.blocker(
                         "some pages that the processes share would become separate copies, so the job would need "
-                                + megabytes(neededBytes) + ", but its limit is " + megabytes(limitBytes)
+                                + ByteSize.of(neededBytes) + ", but its limit is " + ByteSize.of(limitBytes)
                                 + "; wait for the end of the workers, or give such jobs more memory"));
-    }
-
-    private static String megabytes(long bytes) {
-        return Math.round(bytes / 1e6) + " MB";
     }
 }

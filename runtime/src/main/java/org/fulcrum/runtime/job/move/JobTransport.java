@@ -7,6 +7,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.job.Job;
 
 /** Gives jobs of this node a new home. Thread-safe. */
@@ -38,7 +39,7 @@ public interface JobTransport {
     default void seekRoom(Job job, MoveResult failure, boolean isTemporary) {}
 
     /** Returns what a job waits for, outside of Fulcrum. A drain leaves the job alone meanwhile. Does not block. */
-    default Optional<String> waitOf(Job job) {
+    default Optional<JobWait> waitOf(Job job) {
         return Optional.empty();
     }
 

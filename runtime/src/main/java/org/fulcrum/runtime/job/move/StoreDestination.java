@@ -16,6 +16,7 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
@@ -146,8 +147,8 @@ public final class StoreDestination implements JobDestination {
                     "other nodes do not see " + path + "; checkpoint.directory must be on shared storage"));
         }
         return FileCalls.roomIn(agent, path).filter(room -> room.bytes() < bytes).stream()
-                .map(room -> Obstacle.STORAGE.blocker("the job needs %d MB in %s, but only %d MB are free"
-                        .formatted(Math.ceilDiv(bytes, 1_000_000), path, room.bytes() / 1_000_000)))
+                .map(room -> Obstacle.STORAGE.blocker("the job needs %s in %s, but only %s are free"
+                        .formatted(ByteSize.of(bytes), path, ByteSize.of(room.bytes()))))
                 .toList();
     }
 

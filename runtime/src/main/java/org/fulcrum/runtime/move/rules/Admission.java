@@ -2,13 +2,13 @@ package org.fulcrum.runtime.move.rules;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.guest.AdmittedGuest;
 import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.guest.MemoryPromises;
@@ -97,22 +97,16 @@ public final class Admission {
         return reasons;
     }
 
-    private static String megabytes(long bytes) {
-        return bytes > 0 && bytes < 10_000_000
-                ? String.format(Locale.ROOT, "%.1f", Math.max(0.1, bytes / 1e6))
-                : Long.toString(Math.round(Math.max(0, bytes) / 1e6));
-    }
-
     private void addRoomReasons(String subject, long bytes, Reservation.Cpu cpu, List<Reason> reasons) {
         long available = guestBodies.promises().unpromised(availableBytes);
         if (bytes < 0 || bytes > available - SPARE_BYTES) {
-            reasons.add(Finding.NO_MEMORY.blocker("%s has %s MB free, the %s needs %s MB, and %s MB must stay free"
+            reasons.add(Finding.NO_MEMORY.blocker("%s has %s free, the %s needs %s, and %s must stay free"
                     .formatted(
                             settings.nodeName(),
-                            megabytes(available),
+                            ByteSize.of(Math.max(0, available)),
                             subject,
-                            megabytes(bytes),
-                            megabytes(SPARE_BYTES))));
+                            ByteSize.of(bytes),
+                            ByteSize.of(SPARE_BYTES))));
         }
         addProcessorReasons(cpu, reasons);
     }

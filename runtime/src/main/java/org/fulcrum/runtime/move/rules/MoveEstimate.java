@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.core.precopy.Forecast;
 import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.linux.sys.Bandwidth;
@@ -102,9 +103,9 @@ public final class MoveEstimate {
     private static String describe(MemoryUse use, Forecast forecast, double speed) {
         return String.format(
                 Locale.ROOT,
-                "the program changes %.0f MB within a second, and the network carries %.0f MB/s; %s",
-                use.changedBytes(1) / 1e6,
-                speed / 1e6,
+                "the program changes %s within a second, and the network carries %s/s; %s",
+                ByteSize.of(Math.round((double) use.changedBytes(1))),
+                ByteSize.of(Math.round(speed)),
                 forecast.slowsDown() ? "it will be slowed down in the last rounds" : "it runs during the copy");
     }
 }

@@ -10,6 +10,7 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
@@ -162,7 +163,7 @@ public final class Examination {
         if (bytes >= NOTABLE_FILE_BYTES) {
             reasons.add(Reason.note(
                     "missing-files",
-                    Math.round(bytes / 1e6) + " MB of mapped files travel too, because " + node
+                    ByteSize.of(bytes) + " of mapped files travel too, because " + node
                             + " lacks them or has not compared them yet"));
         }
         return process.away() == null ? bytes : 0; // the size of a guest is that of its last move, files included

@@ -2,9 +2,11 @@ package org.fulcrum.runtime.node.archive;
 
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.EventList;
@@ -54,9 +56,13 @@ final class EventLog {
                 (known, other) -> other.withdrawn() || (!known.withdrawn() && other.timeMillis() < known.timeMillis())
                         ? other
                         : known));
+        // A job is lost once, although its node and the archivists all notice that.
+        Set<String> lostJobs = new HashSet<>();
         List<ClusterEvent> merged = byId.values().stream()
                 .filter(event -> !event.withdrawn())
                 .sorted(Comparator.comparingLong(StoredEvent::timeMillis))
+                .filter(event ->
+                        event.kind() != ClusterEvent.Kind.LOSS || event.job().isEmpty() || lostJobs.add(event.job()))
                 .map(StoredEvent::toEvent)
                 .toList();
         int surplus = Math.max(0, merged.size() - MAX_EVENTS);

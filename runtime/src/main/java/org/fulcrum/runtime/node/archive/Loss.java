@@ -7,12 +7,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.OffNode;
+import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.node.membership.Visibility;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latest outage of a node, as nodes store and exchange it. The names of the components are the keys of the stored
@@ -28,6 +35,8 @@ import org.fulcrum.runtime.node.membership.Visibility;
  * @param silent whether the node has only been silent, and does not count as dead; release 0.1 omits this key
  * @param unreachableUntil for each presumed program that may still run: the time at which a timeout has ended it, in
  *     milliseconds since 1970, or {@link #NEVER}. Release 0.1 omits this key.
+ * @param off null unless the node is off for maintenance. Such a loss counts as back, so that release 0.2 reports no
+ *     death. Its programs are those of an earlier outage that nobody has dismissed.
  */
 record Loss(
         String node,
@@ -41,7 +50,15 @@ record Loss(
         List<StoredProgram> presumed,
         List<StoredProgram> confirmed,
         boolean silent,
-        Map<String, Long> unreachableUntil) {
+        Map<String, Long> unreachableUntil,
+        @Nullable Absence off) {
+    /** The start of a maintenance, and its order. */
+    record Absence(long sinceMillis, String orderedBy, String reason) {
+        Absence {
+            PackedJson.requireFields(orderedBy, reason);
+        }
+    }
+
     /** No timeout ends a program that runs on its home node. */
     static final long NEVER = Long.MAX_VALUE;
 
@@ -54,6 +71,7 @@ record Loss(
             .thenComparing(Loss::dismissed)
             .thenComparing(Loss::back)
             .thenComparingLong(Loss::revision)
+            .thenComparing(loss -> loss.off != null)
             .thenComparingLong(loss -> loss.programs().count())
             .thenComparingLong(Loss::sinceMillis);
 
@@ -67,6 +85,49 @@ record Loss(
                         .map(program -> program.key().toString())
                         .collect(Collectors.toSet()));
         unreachableUntil = Map.copyOf(times);
+    }
+
+    /**
+     * Returns the record of a node that is off for maintenance.
+     *
+     * @param sequence the node counts as off until a later report arrives
+     * @param earlier the node's previous loss
+     */
+    static Loss ofAbsence(NodeReport last, long sequence, Absence absence, Optional<Loss> earlier) {
+        List<StoredProgram> lost = earlier.stream().flatMap(Loss::lostPrograms).toList();
+        long sinceMillis = lost.isEmpty() ? absence.sinceMillis : earlier.orElseThrow().sinceMillis;
+        return new Loss(
+                last.name(),
+                last.site(),
+                last.incarnation(),
+                sequence,
+                1,
+                sinceMillis,
+                true,
+                false,
+                List.of(),
+                lost,
+                false,
+                Map.of(),
+                absence);
+    }
+
+    /** Returns the event of a node that has gone off. The node and all archivists give it the same id. */
+    StoredEvent absenceEvent() {
+        Absence absence = Objects.requireNonNull(off);
+        return StoredEvent.of(
+                        "off/" + node + "/" + incarnation,
+                        absence.sinceMillis,
+                        ClusterEvent.Kind.NODE,
+                        node,
+                        ClusterEvent.Result.DONE,
+                        node + " is off for maintenance")
+                .orderedBy(absence.orderedBy, false, absence.reason);
+    }
+
+    /** Returns whether snapshots show this loss, or its node as off. */
+    boolean isListed() {
+        return isShown() || off != null;
     }
 
     boolean isUnreachable(StoredProgram program) {
@@ -90,7 +151,8 @@ record Loss(
                 presumed,
                 confirmed,
                 isSilent,
-                nowUnreachable);
+                nowUnreachable,
+                off);
     }
 
     /** Returns a text that all nodes use for this outage in the ids of events. */
@@ -119,6 +181,7 @@ record Loss(
         return same.equals(this) ? this : same.with(revision + 1, back, presumed, confirmed);
     }
 
+    /** The first dismissal of a node that is off ends only the report of its earlier losses. */
     Loss asDismissed() {
         return new Loss(
                 node,
@@ -132,7 +195,26 @@ record Loss(
                 List.of(),
                 List.of(),
                 silent,
-                Map.of());
+                Map.of(),
+                isShown() ? off : null);
+    }
+
+    /** Returns the next revision, after a node that was off has come back. */
+    Loss withoutAbsence() {
+        return new Loss(
+                node,
+                site,
+                incarnation,
+                sequence,
+                revision + 1,
+                sinceMillis,
+                back,
+                dismissed,
+                presumed,
+                confirmed,
+                silent,
+                unreachableUntil,
+                null);
     }
 
     /** Returns this loss with each program changed or left out. */
@@ -165,7 +247,8 @@ record Loss(
                 nowPresumed,
                 nowConfirmed,
                 silent,
-                unreachableUntil);
+                unreachableUntil,
+                off);
     }
 
     NodeLoss toNodeLoss() {
@@ -181,7 +264,11 @@ record Loss(
 
     private static List<NodeLoss.Program> sorted(Stream<StoredProgram> programs) {
         return programs.sorted(Comparator.comparing(StoredProgram::key))
-                .map(program -> new NodeLoss.Program(program.key(), program.user(), program.command()))
+                .map(program -> new NodeLoss.Program(
+                        program.key(),
+                        program.user(),
+                        program.command(),
+                        Optional.ofNullable(program.job()).map(JobLabel::toName)))
                 .toList();
     }
 
@@ -193,17 +280,41 @@ record Loss(
                 .sorted(Comparator.comparingLong(Loss::sinceMillis).reversed())
                 .map(Loss::toNodeLoss)
                 .toList();
-        return visible.isEmpty()
+        // A node announces its absence shortly before it leaves, and is back shortly before the archivists notice that.
+        Set<String> present = s.nodes().stream()
+                .filter(node -> node.ageMillis() < SiteView.RECENT_MILLIS)
+                .map(NodeSnapshot::name)
+                .collect(Collectors.toSet());
+        Map<String, OffNode> off = new TreeMap<>();
+        for (Loss loss : losses) {
+            if (loss.off != null && !present.contains(loss.node)) {
+                off.put(
+                        loss.node,
+                        new OffNode(
+                                loss.node,
+                                loss.site,
+                                Instant.ofEpochMilli(loss.off.sinceMillis),
+                                loss.off.orderedBy,
+                                loss.off.reason));
+            }
+        }
+        return visible.isEmpty() && off.isEmpty()
                 ? s
                 : new ClusterSnapshot(
                         s.takenAt(),
                         s.self(),
-                        s.nodes(),
-                        s.processes(),
+                        s.nodes().stream()
+                                .filter(node -> !off.containsKey(node.name()))
+                                .toList(),
+                        s.processes().stream()
+                                .filter(process ->
+                                        !off.containsKey(process.key().home()))
+                                .toList(),
                         s.activities(),
                         s.recommendations(),
                         s.policy(),
                         s.sites(),
-                        visible);
+                        visible,
+                        List.copyOf(off.values()));
     }
 }

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.cluster.message.GuestReport;
@@ -44,6 +45,7 @@ final class LossReview {
     private final BiPredicate<String, Long> hasLeft;
     private final Consumer<StoredEvent> events;
     private final LossVerdict verdict;
+    private final Rosters rosters;
     private Map<ProcessKey, ReportedLoss> reportedLosses = Map.of();
     private Map<String, NodeReport> present = Map.of();
     private Map<String, Loss> losses = new HashMap<>();
@@ -53,7 +55,9 @@ final class LossReview {
             BiPredicate<String, Long> hasLeft,
             BiPredicate<String, Long> isRefused,
             OutageTimeouts timeouts,
+            Rosters rosters,
             Consumer<StoredEvent> events) {
+        this.rosters = rosters;
         this.verdict = new LossVerdict(isRefused, timeouts, events);
         this.hasLeft = hasLeft;
         this.events = events;
@@ -80,15 +84,16 @@ final class LossReview {
 
     private void collectReportedLosses() {
         Map<ProcessKey, ReportedLoss> next = new TreeMap<>();
-        present.forEach((node, report) -> report.homes().stream()
-                .filter(home -> home.residency() == Residency.LOST)
-                .forEach(home -> {
-                    StoredProgram program = StoredProgram.of(node, home);
-                    next.put(
-                            program.key(),
-                            reportedLosses.getOrDefault(
-                                    program.key(), new ReportedLoss(program, home.node(), nowMillis)));
-                }));
+        present.values()
+                .forEach(report -> report.homes().stream()
+                        .filter(home -> home.residency() == Residency.LOST)
+                        .forEach(home -> {
+                            StoredProgram program = rosters.program(report, home);
+                            next.put(
+                                    program.key(),
+                                    reportedLosses.getOrDefault(
+                                            program.key(), new ReportedLoss(program, home.node(), nowMillis)));
+                        }));
         reportedLosses = next;
     }
 
@@ -108,7 +113,7 @@ final class LossReview {
                             .filter(home -> home.residency() != Residency.LOST)
                             .filter(home -> report.name().equals(last.name())
                                     || home.node().equals(last.name()))
-                            .map(home -> StoredProgram.of(report.name(), home))
+                            .map(home -> rosters.program(report, home))
                             .forEach(program -> programs.put(program.key(), program)));
         }
         last.guests().stream()
@@ -119,10 +124,22 @@ final class LossReview {
         losses.values().stream()
                 .flatMap(loss -> loss.node().equals(last.name()) ? loss.lostPrograms() : loss.programs())
                 .forEach(program -> programs.remove(program.key()));
-        List<StoredProgram> earlier = Optional.ofNullable(losses.get(last.name())).stream()
-                .flatMap(Loss::lostPrograms)
-                .toList();
+        Optional<Loss> before = Optional.ofNullable(losses.get(last.name()));
         long sinceMillis = nowMillis - death.silentMillis();
+        if (isPlanned(death, programs.keySet())) {
+            Loss absence = Loss.ofAbsence(
+                    last,
+                    last.sequence(),
+                    new Loss.Absence(
+                            sinceMillis,
+                            last.availability().orderedBy(),
+                            last.availability().reason()),
+                    before);
+            events.accept(absence.absenceEvent());
+            return absence;
+        }
+        List<StoredProgram> earlier =
+                before.stream().flatMap(Loss::lostPrograms).toList();
         Set<ProcessKey> atHome = last.homes().stream()
                 .filter(home -> home.node().equals(last.name()))
                 .map(home -> new ProcessKey(last.name(), home.pid()))
@@ -142,13 +159,30 @@ final class LossReview {
                 List.copyOf(programs.values()),
                 earlier,
                 true,
-                endMillis);
+                endMillis,
+                null);
+    }
+
+    /** Returns whether a node was out of service by an order, and nothing depended on it. */
+    private static boolean isPlanned(DeathWatch.Death death, Set<ProcessKey> dependents) {
+        NodeReport last = death.last();
+        if (last.availability().state() == NodeAvailability.State.DRAINED) {
+            // Nothing runs on a drained node, even if older lists still have programs there. But deputies stay.
+            return last.availability().isClosedByOrder()
+                    && last.homes().stream()
+                            .allMatch(home -> home.residency() == Residency.LOST
+                                    || home.node().equals(last.name()));
+        }
+        return last.availability().isClosedByOrder() && last.isEmpty() && dependents.isEmpty();
     }
 
     private Loss revised(Loss loss) {
         NodeReport latest = present.get(loss.node());
         boolean runs =
                 latest != null && (latest.incarnation() > loss.incarnation() || latest.sequence() > loss.sequence());
+        if (runs && loss.off() != null) {
+            return loss.withoutAbsence();
+        }
         if (!loss.back() && runs && latest != null && latest.incarnation() == loss.incarnation()) {
             events.accept(StoredEvent.of(
                     "back/" + loss.id(),

@@ -59,7 +59,7 @@ final class LossTable extends LossSource {
         byNode.put(loss.node(), loss);
         if (byNode.size() > MAX_LOSSES) {
             byNode.values().stream()
-                    .min(Comparator.comparing(Loss::isShown).thenComparingLong(Loss::sinceMillis))
+                    .min(Comparator.comparing(Loss::isListed).thenComparingLong(Loss::sinceMillis))
                     .ifPresent(oldest -> byNode.remove(oldest.node()));
         }
         unsaved.set(true);
@@ -73,7 +73,7 @@ final class LossTable extends LossSource {
 
     @Override
     List<Loss> shown() {
-        return byNode.values().stream().filter(Loss::isShown).toList();
+        return byNode.values().stream().filter(Loss::isListed).toList();
     }
 
     @Override

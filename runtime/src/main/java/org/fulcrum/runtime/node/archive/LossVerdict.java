@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.archive;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,9 @@ record LossVerdict(BiPredicate<String, Long> isRefused, OutageTimeouts timeouts,
                     hasDied ? " has died: its runtime has ended without a clean stop" : " counts as dead: " + silence;
             events.accept(deathEvent(loss, timeMillis, loss.node() + cause + describe(unreachable.size())));
         }
-        lost.forEach(program -> events.accept(lossEvent(loss, program, timeMillis)));
+        lost.stream()
+                .filter(program -> hasOwnEvent(loss, program))
+                .forEach(program -> events.accept(lossEvent(loss, program, timeMillis)));
         return loss.revised(silent || (loss.back() && !wasBack && !hasDied), unreachable);
     }
 
@@ -130,15 +133,28 @@ record LossVerdict(BiPredicate<String, Long> isRefused, OutageTimeouts timeouts,
                 detail);
     }
 
+    /** A job is lost with its home. The event of its first process stands for all its processes. */
+    private static boolean hasOwnEvent(Loss loss, StoredProgram program) {
+        JobLabel job = program.job();
+        return job == null
+                || !program.home().equals(loss.node())
+                || !job.id().isEmpty()
+                        && program.equals(loss.presumed().stream()
+                                .filter(other -> job.equals(other.job()))
+                                .min(Comparator.comparing(other -> other.pid() != job.firstPid()))
+                                .orElse(program));
+    }
+
     private static StoredEvent lossEvent(Loss loss, StoredProgram program, long timeMillis) {
-        String role = program.home().equals(loss.node()) ? "home node " : "host ";
+        boolean isHome = program.home().equals(loss.node());
         return StoredEvent.of(
                         "loss/" + loss.id() + "/" + program.key(),
                         timeMillis,
                         ClusterEvent.Kind.LOSS,
                         loss.node(),
                         ClusterEvent.Result.LOST,
-                        "lost with its " + role + loss.node())
-                .about(program, "");
+                        "lost with its " + (isHome ? "home node " : "host ") + loss.node())
+                .about(program, "")
+                .ofJob(isHome ? program.job() : null, List.of());
     }
 }

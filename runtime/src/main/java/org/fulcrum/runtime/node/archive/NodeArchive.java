@@ -12,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 import org.fulcrum.runtime.api.ClusterEvent;
-import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.HomeReport;
@@ -25,6 +25,7 @@ import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.report.UserNames;
 import org.fulcrum.runtime.platform.OutageTimeouts;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,10 +43,14 @@ public final class NodeArchive implements AutoCloseable {
     private static final int MAX_WAITING = 4096;
     private static final int EVENTS_PER_MESSAGE = 16;
     private static final int LOSSES_PER_GOSSIP = 8;
+    private static final int ORDERS_PER_TICK = 16;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     /** The content of {@link ControlMessage.ArchiveNews}. */
-    record News(List<StoredEvent> events, List<Loss> losses) {
+    record News(
+            List<StoredEvent> events,
+            List<Loss> losses,
+            @Nullable Roster roster) {
         News {
             events = List.copyOf(events);
             losses = List.copyOf(losses);
@@ -57,12 +62,17 @@ public final class NodeArchive implements AutoCloseable {
     private final LossTable losses;
     private final SampleLog samples;
     private final SnapshotLog snapshots;
+    private final Rosters rosters = new Rosters();
+    private final OwnRoster ownRoster;
     private final OwnEvents ownEvents;
     private final DeathWatch deathWatch;
     private final LossReview lossReview;
     private final UserNames users = new UserNames(Path.of("/etc/passwd"));
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>(MAX_WAITING);
     private final Thread thread = Thread.ofPlatform().daemon().name("archive").unstarted(this::run);
+
+    /** The availability before this runtime has begun to stop. */
+    private volatile NodeAvailability lastOrder = NodeAvailability.OPEN;
 
     // Only the archive's thread uses the following fields.
     private final List<StoredEvent> unsent = new ArrayList<>();
@@ -82,14 +92,17 @@ public final class NodeArchive implements AutoCloseable {
         losses = new LossTable(stateDirectory);
         samples = new SampleLog(stateDirectory);
         snapshots = new SnapshotLog(stateDirectory);
-        ownEvents = new OwnEvents(membership.name(), incarnation, this::addOwn);
+        ownRoster = new OwnRoster(membership.name(), NodeArchive::monotonicMillis);
+        ownEvents = new OwnEvents(membership.name(), incarnation, ownRoster, this::addOwn);
         deathWatch = new DeathWatch(membership.clusterState()::hasLeft, monotonicMillis());
-        lossReview = new LossReview(membership.clusterState()::hasLeft, portWatch::isRefused, timeouts, this::addOwn);
+        lossReview = new LossReview(
+                membership.clusterState()::hasLeft, portWatch::isRefused, timeouts, rosters, this::addOwn);
         submit(() -> ownEvents.nodeChanged("has started", incarnation));
     }
 
     /** Starts the thread. */
-    public void start() {
+    public void start(JobSource jobs) {
+        ownRoster.use(jobs);
         membership.onArchiveNews(news ->
                 submit(() -> PackedJson.unpack(news.packed(), News.class).ifPresent(this::receive)));
         thread.start();
@@ -132,7 +145,12 @@ public final class NodeArchive implements AutoCloseable {
             ownEvents.moveEnded(
                     move,
                     new StoredProgram(
-                            membership.name(), process.key().pid(), process.uid(), users.of(process.uid()), command),
+                            membership.name(),
+                            process.key().pid(),
+                            process.uid(),
+                            users.of(process.uid()),
+                            command,
+                            ownRoster.jobOf(process.key().pid(), process.uid())),
                     now);
         });
     }
@@ -143,10 +161,38 @@ public final class NodeArchive implements AutoCloseable {
         submit(() -> ownEvents.jobChanged(event, now));
     }
 
+    /**
+     * Tells all nodes that this node goes off for maintenance, if it is out of service by an order and empty. Must
+     * precede the farewell.
+     */
+    public void announceAbsence() {
+        membership.refreshOwnReport();
+        membership.clusterState().rows().stream()
+                .map(MemberTable.Row::report)
+                .filter(report -> report.name().equals(membership.name()) && report.isEmpty())
+                .findFirst()
+                .ifPresent(own -> {
+                    NodeAvailability order = own.availability().isClosedByOrder() ? own.availability() : lastOrder;
+                    if (order.isClosedByOrder()) {
+                        Loss absence = Loss.ofAbsence(
+                                own,
+                                Long.MAX_VALUE,
+                                new Loss.Absence(System.currentTimeMillis(), order.orderedBy(), order.reason()),
+                                Optional.ofNullable(losses.all().get(own.name())));
+                        publish(List.of(absence));
+                        submit(() -> addOwn(absence.absenceEvent()));
+                    }
+                });
+    }
+
     /** Records what has changed in this node's own report. */
     public void ownReportChanged(NodeReport report) {
         long now = System.currentTimeMillis();
+        if (!report.availability().orderedBy().equals(NodeAvailability.ITSELF)) {
+            lastOrder = report.availability();
+        }
         submit(() -> {
+            ownRoster.reportChanged(report);
             ownEvents.reportChanged(report, now);
             ownEvents.guestsChanged(report, this::siteOf, now);
         });
@@ -225,6 +271,7 @@ public final class NodeArchive implements AutoCloseable {
 
     private void receive(News news) {
         news.events.forEach(this::store);
+        Optional.ofNullable(news.roster).ifPresent(rosters::add);
         for (Loss loss : news.losses) {
             if (losses.merge(loss)) {
                 membership.clusterState().markChanged();
@@ -235,6 +282,7 @@ public final class NodeArchive implements AutoCloseable {
     private void tick() {
         long now = System.currentTimeMillis();
         SiteView site = SiteView.of(membership);
+        ownRoster.due(site.archivists(), site.members().size()).ifPresent(roster -> sendRoster(site, roster));
         if (site.archivists().contains(membership.name())) {
             workAsArchivist(site, now);
         } else {
@@ -260,6 +308,15 @@ public final class NodeArchive implements AutoCloseable {
         List<MemberTable.Row<NodeReport>> rows = membership.rowsWithArguments();
         SiteView site = SiteView.of(membership, rows);
         portWatch.update(site);
+        // Gossip carries the state of a closed node, but not the order behind it.
+        membership
+                .controlPlane()
+                .requestReports(site.presentNodes()
+                        .filter(row -> !row.report().availability().isOpen()
+                                && row.report().availability().orderedBy().isEmpty())
+                        .map(MemberTable.Row::name)
+                        .limit(ORDERS_PER_TICK)
+                        .toList());
         Map<String, Loss> known = losses.all();
         publish(lossReview.update(site, deathWatch.update(site, known, monotonicMillis()), known, now));
         if (knowsSite && Math.abs(now - sampledAtMillis) >= SampleLog.INTERVAL.toMillis() && !deathWatch.isIsolated()) {
@@ -273,7 +330,11 @@ public final class NodeArchive implements AutoCloseable {
                         rows,
                         membership.clusterState()::automationOf,
                         losses.shown(),
-                        membership.policy().snapshot()));
+                        membership.policy().snapshot(),
+                        rows.stream()
+                                .flatMap(row -> rosters.of(row.report()).stream())
+                                .filter(roster -> !roster.jobs().isEmpty())
+                                .toList()));
             }
         }
     }
@@ -294,6 +355,23 @@ public final class NodeArchive implements AutoCloseable {
         }
     }
 
+    /** Leaves out the later jobs if the roster does not fit into one message. */
+    private void sendRoster(SiteView site, Roster roster) {
+        String packed = PackedJson.pack(new News(List.of(), List.of(), roster));
+        if (packed.length() <= ArchiveServer.PAGE_CHARS) {
+            rosters.add(roster);
+            sendPacked(site.archivists(), packed);
+        } else if (!roster.jobs().isEmpty()) {
+            sendRoster(
+                    site,
+                    new Roster(
+                            roster.node(),
+                            roster.incarnation(),
+                            roster.jobs().subList(0, roster.jobs().size() / 2),
+                            roster.others()));
+        }
+    }
+
     /** Sends some losses to one random node, which may have been away when they changed. */
     private void gossipLosses(SiteView site) {
         List<Loss> all = new ArrayList<>(losses.all().values());
@@ -309,22 +387,30 @@ public final class NodeArchive implements AutoCloseable {
     }
 
     private void send(List<String> nodes, List<StoredEvent> someEvents, List<Loss> someLosses) {
-        List<String> others =
-                nodes.stream().filter(node -> !node.equals(membership.name())).toList();
-        membership.controlPlane().sendArchiveNews(others, new ControlMessage.ArchiveNews(pack(someEvents, someLosses)));
+        sendPacked(nodes, pack(someEvents, someLosses));
+    }
+
+    private void sendPacked(List<String> nodes, String packed) {
+        membership
+                .controlPlane()
+                .sendArchiveNews(
+                        nodes.stream()
+                                .filter(node -> !node.equals(membership.name()))
+                                .toList(),
+                        new ControlMessage.ArchiveNews(packed));
     }
 
     /** Packs news for one message. Shortens the command lines of lost programs if they do not fit. */
     static String pack(List<StoredEvent> someEvents, List<Loss> someLosses) {
-        String packed = PackedJson.pack(new News(someEvents, someLosses));
+        String packed = PackedJson.pack(new News(someEvents, someLosses, null));
         return packed.length() <= ArchiveServer.PAGE_CHARS
                 ? packed
                 : PackedJson.pack(new News(
                         someEvents,
                         someLosses.stream()
-                                .map(loss -> loss.map(program ->
-                                        Optional.of(program.withCommand(PlainText.shortened(program.command(), 24)))))
-                                .toList()));
+                                .map(loss -> loss.map(program -> Optional.of(program.shortened(24))))
+                                .toList(),
+                        null));
     }
 
     private static long monotonicMillis() {
@@ -334,6 +420,7 @@ public final class NodeArchive implements AutoCloseable {
     /** Records the stop of this node. Waits at most 2 s for the disk. */
     @Override
     public void close() {
+        announceAbsence();
         submit(() -> {
             stopped = true;
             eventWait.expire();

@@ -38,6 +38,7 @@ final class OwnEvents {
 
     private final String self;
     private final long incarnation;
+    private final OwnRoster roster;
     private final Consumer<StoredEvent> sink;
     private final Map<Failure, Long> failedAtMillis = new HashMap<>();
     private final Map<ProcessKey, String> siteByGuest = new HashMap<>();
@@ -45,7 +46,8 @@ final class OwnEvents {
     private boolean drained;
     private long count;
 
-    OwnEvents(String self, long incarnation, Consumer<StoredEvent> sink) {
+    OwnEvents(String self, long incarnation, OwnRoster roster, Consumer<StoredEvent> sink) {
+        this.roster = roster;
         this.self = self;
         this.incarnation = incarnation;
         this.sink = sink;
@@ -96,7 +98,7 @@ final class OwnEvents {
                 : null;
         sink.accept(event(nowMillis, change.kind(), self, change.result(), "job " + job.label() + " " + change.detail())
                 .about(first, change.to())
-                .ofJob(job.id(), change.warnings())
+                .ofJob(JobLabel.of(job), change.warnings())
                 .orderedBy(change.askedBy(), change.automatic(), change.reason()));
     }
 
@@ -186,7 +188,15 @@ final class OwnEvents {
                                 home.node(),
                                 ClusterEvent.Result.LOST,
                                 "lost with its host " + home.node())
-                        .about(StoredProgram.of(self, home), ""));
+                        .about(
+                                new StoredProgram(
+                                        self,
+                                        home.pid(),
+                                        home.uid(),
+                                        home.user(),
+                                        home.command(),
+                                        roster.jobOf(home.pid(), home.uid())),
+                                ""));
             }
         }
         lostPids = lost.stream().map(HomeReport::pid).collect(Collectors.toSet());

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.core.gossip.MemberTable;
@@ -97,17 +98,33 @@ public final class SiteArchive implements Archive {
 
     @Override
     public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
+        return storedAt(time).thenApply(this::toSnapshot);
+    }
+
+    @Override
+    public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
+        return storedAt(time).thenApply(stored -> {
+            ClusterSnapshot snapshot = toSnapshot(stored);
+            return stored.rosters().stream()
+                    .flatMap(roster -> roster.visibleTo(view).jobsIn(snapshot))
+                    .toList();
+        });
+    }
+
+    private ClusterSnapshot toSnapshot(StoredSnapshot stored) {
+        return stored.toSnapshot(membership.name(), membership.partnerSites().site(), view);
+    }
+
+    private CompletableFuture<StoredSnapshot> storedAt(Instant time) {
         return async(site -> {
             Instant wanted = Instant.ofEpochMilli(millis(time));
             String cause = "nodes store the last " + SNAPSHOT_AGE.toHours() + " h, but only while they run";
             for (String node : recentArchivists(site)) {
                 try {
                     return ask(
-                                    node,
-                                    new Query(ArchiveRequests.Part.SNAPSHOT, wanted.toEpochMilli(), ""),
-                                    StoredSnapshot.class)
-                            .toSnapshot(
-                                    membership.name(), membership.partnerSites().site(), view);
+                            node,
+                            new Query(ArchiveRequests.Part.SNAPSHOT, wanted.toEpochMilli(), ""),
+                            StoredSnapshot.class);
                 } catch (OperatorException failed) {
                     cause = failed.code().equals(NO_HISTORY) ? cause : String.valueOf(failed.getMessage());
                 }

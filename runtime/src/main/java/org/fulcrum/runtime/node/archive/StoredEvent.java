@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param program the program that the event is about
  * @param warnings what a job that has moved may notice; release 0.2 omits this key
  * @param job id of the job that the event is about as a whole; release 0.2 omits this key
+ * @param label that job with its name and user; release 0.2 omits this key
  */
 record StoredEvent(
         String id,
@@ -36,7 +37,8 @@ record StoredEvent(
         ClusterEvent.Result result,
         String detail,
         List<String> warnings,
-        String job) {
+        String job,
+        @Nullable JobLabel label) {
 
     private static final int MAX_TEXT_CHARS = 400;
     private static final int MAX_WARNINGS = 16;
@@ -67,7 +69,22 @@ record StoredEvent(
                 .getOffset(Instant.ofEpochMilli(timeMillis))
                 .getTotalSeconds();
         return new StoredEvent(
-                id, false, timeMillis, offset, kind, node, "", null, "", false, "", result, detail, List.of(), "");
+                id,
+                false,
+                timeMillis,
+                offset,
+                kind,
+                node,
+                "",
+                null,
+                "",
+                false,
+                "",
+                result,
+                detail,
+                List.of(),
+                "",
+                null);
     }
 
     StoredEvent about(@Nullable StoredProgram other, String target) {
@@ -86,7 +103,8 @@ record StoredEvent(
                 result,
                 detail,
                 warnings,
-                job);
+                job,
+                label);
     }
 
     StoredEvent orderedBy(String asker, boolean isNode, String why) {
@@ -105,10 +123,11 @@ record StoredEvent(
                 result,
                 detail,
                 warnings,
-                job);
+                job,
+                label);
     }
 
-    StoredEvent ofJob(String jobId, List<String> texts) {
+    StoredEvent ofJob(@Nullable JobLabel whole, List<String> texts) {
         return new StoredEvent(
                 id,
                 withdrawn,
@@ -124,7 +143,8 @@ record StoredEvent(
                 result,
                 detail,
                 texts,
-                jobId);
+                whole == null ? job : whole.id(),
+                whole);
     }
 
     StoredEvent asWithdrawal() {
@@ -143,7 +163,8 @@ record StoredEvent(
                 result,
                 detail,
                 warnings,
-                job);
+                job,
+                label);
     }
 
     /**
@@ -151,34 +172,45 @@ record StoredEvent(
      * A warning can name files, which reveal as much as arguments.
      */
     Optional<StoredEvent> visibleTo(Visibility view) {
-        StoredProgram subject = program;
-        if (subject == null) {
+        if (program == null && label == null) {
             return Optional.of(this);
         }
-        boolean seesArguments = view.reader().seesArgumentsOf(subject.uid());
+        int uid =
+                program != null ? program.uid() : Objects.requireNonNull(label).uid();
+        boolean seesArguments = view.reader().seesArgumentsOf(uid);
         boolean seesAsker = automatic || !reason.isEmpty() || seesArguments;
-        return subject.visibleTo(view)
-                .map(visible -> about(visible, to)
+        return !view.seesProgramsOf(uid)
+                ? Optional.empty()
+                : Optional.of(about(
+                                program == null ? null : program.visibleTo(view).orElseThrow(), to)
                         .orderedBy(seesAsker ? askedBy : "", automatic, reason)
-                        .ofJob(job, seesArguments ? warnings : List.of()));
+                        .ofJob(label == null ? null : label.visibleTo(view), seesArguments ? warnings : List.of()));
     }
 
     ClusterEvent toEvent() {
         Optional<StoredProgram> subject = Optional.ofNullable(program);
+        Optional<JobLabel> ofJob = Optional.ofNullable(label)
+                .or(() -> subject.map(StoredProgram::job))
+                .filter(known -> !known.id().isEmpty());
         return new ClusterEvent(
                 Instant.ofEpochMilli(timeMillis).atOffset(ZoneOffset.ofTotalSeconds(offsetSeconds)),
                 kind,
                 node,
                 to,
                 subject.map(StoredProgram::key),
-                subject.map(StoredProgram::command).orElse(""),
-                subject.map(StoredProgram::user).orElse(""),
+                subject.map(StoredProgram::command)
+                        .or(() -> ofJob.map(JobLabel::command))
+                        .orElse(""),
+                subject.map(StoredProgram::user)
+                        .or(() -> ofJob.map(JobLabel::user))
+                        .orElse(""),
                 askedBy,
                 automatic,
                 reason,
                 result,
                 detail,
                 warnings,
-                job);
+                job,
+                ofJob.map(JobLabel::toName));
     }
 }

@@ -1,13 +1,23 @@
 package org.fulcrum.runtime.node.archive;
 
 import java.util.Optional;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.node.membership.Visibility;
+import org.jspecify.annotations.Nullable;
 
-/** A program in an event or a loss. The names of the components are the keys of the stored formats. */
-record StoredProgram(String home, int pid, int uid, String user, String command) {
-
+/**
+ * A program in an event or a loss. The names of the components are the keys of the stored formats.
+ *
+ * @param job null if the program has no job; release 0.2 omits this key
+ */
+record StoredProgram(
+        String home,
+        int pid,
+        int uid,
+        String user,
+        String command,
+        @Nullable JobLabel job) {
     /** User id of a guest from another site. No reader has this id. */
     static final int FOREIGN_UID = -2;
 
@@ -15,19 +25,38 @@ record StoredProgram(String home, int pid, int uid, String user, String command)
         PackedJson.requireFields(new ProcessKey(home, pid), user, command);
     }
 
-    static StoredProgram of(String home, HomeReport report) {
-        return new StoredProgram(home, report.pid(), report.uid(), report.user(), report.command());
+    StoredProgram(String home, int pid, int uid, String user, String command) {
+        this(home, pid, uid, user, command, null);
     }
 
     ProcessKey key() {
         return new ProcessKey(home, pid);
     }
 
-    StoredProgram withCommand(String line) {
-        return new StoredProgram(home, pid, uid, user, line);
+    /** Returns this program with texts that are short enough for any message. */
+    StoredProgram shortened(int maxChars) {
+        return new StoredProgram(
+                home,
+                pid,
+                uid,
+                user,
+                PlainText.shortened(command, maxChars),
+                job == null
+                        ? null
+                        : new JobLabel(
+                                job.id(),
+                                job.slurmId(),
+                                PlainText.shortened(job.name(), maxChars),
+                                PlainText.shortened(job.command(), maxChars),
+                                job.uid(),
+                                job.user(),
+                                job.firstPid()));
     }
 
     Optional<StoredProgram> visibleTo(Visibility view) {
-        return view.seesProgramsOf(uid) ? Optional.of(withCommand(view.command(uid, command))) : Optional.empty();
+        return view.seesProgramsOf(uid)
+                ? Optional.of(new StoredProgram(
+                        home, pid, uid, user, view.command(uid, command), job == null ? null : job.visibleTo(view)))
+                : Optional.empty();
     }
 }

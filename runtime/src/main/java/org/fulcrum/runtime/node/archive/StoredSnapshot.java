@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -18,7 +19,8 @@ import org.fulcrum.runtime.node.membership.SnapshotAssembly;
 import org.fulcrum.runtime.node.membership.Visibility;
 
 /** The reports of all nodes at one time. The names of the components are the keys of the stored format. */
-record StoredSnapshot(long timeMillis, List<StoredNode> nodes, List<Loss> losses, StoredPolicy policy) {
+record StoredSnapshot(
+        long timeMillis, List<StoredNode> nodes, List<Loss> losses, StoredPolicy policy, List<Roster> rosters) {
 
     private static final WireCodec CODEC = new WireCodec();
 
@@ -67,6 +69,7 @@ record StoredSnapshot(long timeMillis, List<StoredNode> nodes, List<Loss> losses
 
     StoredSnapshot {
         PackedJson.requireFields(nodes, losses, policy);
+        rosters = Objects.requireNonNullElse(rosters, List.of()); // release 0.2 omits this key
     }
 
     static StoredSnapshot of(
@@ -74,7 +77,8 @@ record StoredSnapshot(long timeMillis, List<StoredNode> nodes, List<Loss> losses
             List<MemberTable.Row<NodeReport>> rows,
             Function<NodeReport, String> automation,
             List<Loss> losses,
-            PolicySnapshot p) {
+            PolicySnapshot p,
+            List<Roster> rosters) {
         List<StoredNode> nodes = rows.stream()
                 .filter(row -> !row.report().observer())
                 .flatMap(row -> StoredNode.of(row.ageMillis(), automation.apply(row.report()), row.report()).stream())
@@ -89,7 +93,8 @@ record StoredSnapshot(long timeMillis, List<StoredNode> nodes, List<Loss> losses
                         p.settings(),
                         p.version(),
                         p.changedBy(),
-                        p.since().toEpochMilli()));
+                        p.since().toEpochMilli()),
+                rosters);
     }
 
     StoredSnapshot visibleTo(Visibility view) {
@@ -103,7 +108,8 @@ record StoredSnapshot(long timeMillis, List<StoredNode> nodes, List<Loss> losses
                 timeMillis,
                 visible,
                 losses.stream().map(loss -> loss.visibleTo(view)).toList(),
-                policy);
+                policy,
+                rosters.stream().map(roster -> roster.visibleTo(view)).toList());
     }
 
     ClusterSnapshot toSnapshot(String self, String site, Visibility view) {

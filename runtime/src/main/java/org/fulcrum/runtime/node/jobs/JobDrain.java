@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.ToDoubleBiFunction;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
@@ -19,6 +20,7 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
@@ -42,7 +44,6 @@ final class JobDrain {
     private static final long FIRST_RETRY_MILLIS = 1_000;
     private static final long MAX_RETRY_MILLIS = 30_000;
     private static final int MAX_WARNINGS = 100;
-    private static final int MAX_FREED = 4096;
 
     private record Flight(long startMillis, long bytes) {}
 
@@ -55,7 +56,7 @@ final class JobDrain {
     private final Map<String, Flight> flights = new ConcurrentHashMap<>();
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
     private final Map<String, JobSize> sizes = new HashMap<>();
-    private final Set<String> freed = ConcurrentHashMap.newKeySet();
+
     private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
     JobDrain(JobMover mover, Executor threads, LongSupplier clockMillis) {
@@ -69,7 +70,6 @@ final class JobDrain {
     synchronized void reset() {
         failures.clear();
         sizes.clear();
-        freed.clear();
     }
 
     /** Starts the moves that are due. */
@@ -140,26 +140,15 @@ final class JobDrain {
                 : Comparator.comparingLong(JobSize::bytes).reversed();
     }
 
-    private JobMoves.Options options(JobDrainOrder order, Job job, double partOfTime) {
+    private static JobMoves.Options options(JobDrainOrder order, Job job, double partOfTime) {
         return new JobMoves.Options(
-                isFreed(order, job.id()), false, MoveTiming.before(order.deadline(), partOfTime), MoveCause.DRAIN);
+                order.frees(job.id()), false, MoveTiming.before(order.deadline(), partOfTime), MoveCause.DRAIN);
     }
 
     private void move(boolean hibernates, JobMover.Order order) {
         String id = order.job().id();
         try {
-            MoveResult result = mover.move(order);
-            if (hibernates
-                    && result instanceof MoveResult.Refused(List<Reason> reasons)
-                    && JobMover.lacksRoom(reasons)) {
-                result = mover.move(new JobMover.Order(
-                        order.job(),
-                        Job.STORAGE,
-                        order.options(),
-                        order.askedBy(),
-                        order.origin(),
-                        "its node is drained, and no other node has room"));
-            }
+            MoveResult result = hibernates ? mover.moveOrStore(order) : mover.move(order);
             result.warnings().forEach(warning -> storeWarning(id, warning));
             if (!result.succeeded()) {
                 mover.transports().apply(order.job()).seekRoom(order.job(), result, JobMover.isTemporary(result));
@@ -196,22 +185,11 @@ final class JobDrain {
     /** Forgets what belonged to an order that no longer stands. */
     void forgetOrder() {
         warnings.clear();
-        freed.clear();
     }
 
-    /** Lets one job lose its terminal and its pipes. */
-    void free(String subject) throws OperatorException {
-        if (freed.size() >= MAX_FREED) {
-            throw new OperatorException(
-                    "bad-request",
-                    "at most " + MAX_FREED + " jobs can be freed singly; use `fulcrum drain --jobs --nohup`");
-        }
-        freed.add(subject);
-        failures.remove(subject);
-    }
-
-    boolean isFreed(JobDrainOrder order, String subject) {
-        return order.nohup() || freed.contains(subject);
+    /** Lets the next check try a job again. */
+    void retrySoon(String id) {
+        failures.remove(id);
     }
 
     private void storeFailure(String id, String text, boolean isTemporary) {
@@ -227,7 +205,7 @@ final class JobDrain {
 
     /** Returns what a job waits for, besides its turn. */
     Optional<String> waitOf(Job job) {
-        return mover.transports().apply(job).waitOf(job);
+        return mover.transports().apply(job).waitOf(job).map(JobWait::text);
     }
 
     /** Returns why the latest move of a job has failed. */
@@ -245,14 +223,16 @@ final class JobDrain {
     List<JobDrainPlan.Step> plan(JobDrainOrder order) {
         JobTargets choice = mover.targets().preview();
         List<JobDrainPlan.Step> steps = new ArrayList<>();
+        ToDoubleBiFunction<Job, Verdict> millis = mover.times().estimate();
         for (Job job : sorted(registry.running(), order, new HashMap<>())) {
             JobMover.Preview preview = mover.explainBest(job, options(order, job, 1), choice);
-            if (order.hibernates()
-                    && !preview.verdict().possible()
-                    && JobMover.lacksRoom(preview.verdict().reasons())) {
-                preview = new JobMover.Preview(
-                        Job.STORAGE,
-                        mover.transports().apply(job).explain(job, Optional.of(Job.STORAGE), options(order, job, 1)));
+            Optional<Verdict> storing = Optional.of(preview.verdict())
+                    .filter(refusal -> !refusal.possible() && JobMover.lacksRoom(refusal.reasons()))
+                    .map(_ -> mover.transports()
+                            .apply(job)
+                            .explain(job, Optional.of(Job.STORAGE), options(order, job, 1)));
+            if (order.hibernates() && storing.isPresent()) {
+                preview = new JobMover.Preview(Job.STORAGE, storing.get());
             }
             Verdict verdict = preview.verdict();
             if (verdict.possible()) {
@@ -260,13 +240,14 @@ final class JobDrain {
             }
             steps.add(new JobDrainPlan.Step(
                     job.id(),
-                    job.isOfSlurm() ? (Job.SLURM_PREFIX + job.slurmId() + " " + job.name()).strip() : job.name(),
+                    Job.title(job.slurmId(), job.name()),
                     job.user(),
                     job.command(),
                     verdict.possible() ? preview.target() : null,
                     verdict.estimatedBytes(),
                     verdict.reasons(),
-                    verdict.estimatedTotalMillis()));
+                    verdict.possible() ? millis.applyAsDouble(job, verdict) : verdict.estimatedTotalMillis(),
+                    !verdict.possible() && storing.filter(Verdict::possible).isPresent()));
         }
         return steps;
     }

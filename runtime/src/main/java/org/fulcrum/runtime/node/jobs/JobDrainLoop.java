@@ -92,7 +92,7 @@ final class JobDrainLoop implements AutoCloseable {
                 .ifPresentOrElse(
                         order -> {
                             drain.startMoves(order, nodeDrain.availability().orderedBy());
-                            check.callers().release(subject -> drain.isFreed(order, subject));
+                            check.callers().release(order::frees);
                             needs = check.needs(true);
                         },
                         drain::forgetOrder);
@@ -142,10 +142,8 @@ final class JobDrainLoop implements AutoCloseable {
 
     /** Lets the current drain treat one job as with {@code --nohup}. Returns the subject. */
     String free(String subject) throws OperatorException {
-        if (nodeDrain.jobOrder().isEmpty()) {
-            throw new OperatorException("not-drained", self + " is not being drained of its jobs");
-        }
-        drain.free(subject);
+        nodeDrain.free(subject);
+        drain.retrySoon(subject);
         wakeUps.release();
         return subject;
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record JobDrainPlan(String node, List<Step> jobs, List<String> needs, List<NodeNeed> needDetails) {
     /**
      * One job. The name of a job of Slurm begins with its id there. {@code to} is null if the job would stay, and
-     * {@code (storage)} if it would hibernate.
+     * {@code (storage)} if it would hibernate. With {@code lacksRoom}, the job would stay, but could hibernate.
      */
     public record Step(
             String id,
@@ -25,5 +25,6 @@ public record JobDrainPlan(String node, List<Step> jobs, List<String> needs, Lis
             @Nullable String to,
             long bytes,
             List<Reason> reasons,
-            double estimatedTotalMillis) {}
+            double estimatedTotalMillis,
+            boolean lacksRoom) {}
 }

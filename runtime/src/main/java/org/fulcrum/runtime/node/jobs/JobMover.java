@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,6 +36,7 @@ record JobMover(
         JobMoves moves,
         Function<Job, JobTransport> transports,
         JobTargets targets,
+        JobMoveTimes times,
         Consumer<EndedOrder> listener) {
     static final String BEST = "best";
 
@@ -94,6 +96,26 @@ record JobMover(
 
     /** Moves a job. The result of a successful move has the warnings of the examination. */
     MoveResult move(Order order) throws OperatorException {
+        return move(order, _ -> true);
+    }
+
+    /** Moves a job to the best node. If no node has room, stores the job; then the refusal is no event. */
+    MoveResult moveOrStore(Order order) throws OperatorException {
+        Predicate<MoveResult> lacksRoom =
+                result -> result instanceof MoveResult.Refused(List<Reason> reasons) && lacksRoom(reasons);
+        MoveResult result = move(order, lacksRoom.negate());
+        return lacksRoom.test(result)
+                ? move(new Order(
+                        order.job,
+                        Job.STORAGE,
+                        order.options,
+                        order.askedBy,
+                        order.origin,
+                        order.reason + ", and no other node has room"))
+                : result;
+    }
+
+    private MoveResult move(Order order, Predicate<MoveResult> endsOrder) throws OperatorException {
         if (!registry.claim(order.job)) {
             return new MoveResult.Refused(List.of(
                     Reason.blocker(Jobs.BUSY_CODE, "job " + order.job.id() + " is already moving; try again later")));
@@ -101,12 +123,14 @@ record JobMover(
         List<String> tried = new ArrayList<>();
         try {
             MoveResult result = order.to.equals(BEST) ? moveToBest(order, tried) : moveTo(order.to, order);
-            listener.accept(new EndedOrder(
-                    order,
-                    tried.isEmpty() ? order.to : tried.getLast(),
-                    JobEvents.outcome(result),
-                    result.describe(),
-                    result.warnings()));
+            if (endsOrder.test(result)) {
+                listener.accept(new EndedOrder(
+                        order,
+                        tried.isEmpty() ? order.to : tried.getLast(),
+                        JobEvents.outcome(result),
+                        result.describe(),
+                        result.warnings()));
+            }
             return result;
         } catch (OperatorException failed) {
             listener.accept(new EndedOrder(
@@ -123,10 +147,12 @@ record JobMover(
 
     private MoveResult moveTo(String node, Order order) throws OperatorException {
         Set<Reason> warnings = new CopyOnWriteArraySet<>();
-        return transports
-                .apply(order.job)
-                .move(order.job, node, order.options, warnings::add)
-                .withWarnings(List.copyOf(warnings));
+        long startNanos = System.nanoTime();
+        MoveResult result = transports.apply(order.job).move(order.job, node, order.options, warnings::add);
+        if (result instanceof MoveResult.Moved moved) {
+            times.add(order.job, moved.cost(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        }
+        return result.withWarnings(List.copyOf(warnings));
     }
 
     private MoveResult moveToBest(Order order, List<String> tried) throws OperatorException {

@@ -25,7 +25,9 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
     Verdict explain(JobRequest.Move move, Caller caller) throws OperatorException {
         Job job = movableJob(move.job(), move.pid(), caller);
         JobMoves.Options options = options(move, 0);
-        if (move.to().isEmpty() || !target(move).equals(JobMover.BEST)) {
+        if (move.to().isEmpty()
+                || move.to().equals(Job.STORAGE)
+                || !target(move).equals(JobMover.BEST)) {
             return mover.transports()
                     .apply(job)
                     .explain(job, Optional.of(move.to()).filter(to -> !to.isEmpty()), options);

@@ -48,7 +48,7 @@ final class JobOverview {
     }
 
     /** Asks {@code switchOff} last, so that its answer is as new as possible. */
-    HomeJobs of(Visibility view, List<JobRow> stored, Supplier<SwitchOffAnswer> switchOff) {
+    HomeJobs of(Visibility view, List<JobRow> stored, HomeJobs.Traits traits, Supplier<SwitchOffAnswer> switchOff) {
         List<ProcessStatus> atHome = listing.managed().get().stream()
                 .filter(process -> process.residency() == Residency.AT_HOME)
                 .toList();
@@ -72,7 +72,7 @@ final class JobOverview {
                 byPid.put(process.key().pid(), text);
             }
         }
-        return new HomeJobs(jobs, byPid, Optional.of(switchOff.get()));
+        return new HomeJobs(jobs, byPid, Optional.of(switchOff.get()), traits);
     }
 
     private Map<String, Supplier<List<Reason>>> examinations(List<ProcessStatus> atHome) {
@@ -120,6 +120,11 @@ final class JobOverview {
                 view.reader().seesArgumentsOf(row.uid()) ? obstacles.warningsOf(row.id()) : List.of(),
                 Optional.ofNullable(row.stored())
                         .map(image ->
-                                new JobSnapshot.Image(Instant.parse(image.since()), image.bytes(), image.automatic())));
+                                new JobSnapshot.Image(Instant.parse(image.since()), image.bytes(), image.automatic())),
+                row.slurm() == null ? "" : row.slurm().id(),
+                listing.registry()
+                        .entry(row.id())
+                        .filter(JobEntry::isRunning)
+                        .flatMap(entry -> transports.apply(entry.job()).waitOf(entry.job())));
     }
 }

@@ -25,6 +25,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
+import org.fulcrum.runtime.node.archive.JobSource;
 import org.fulcrum.runtime.node.requeue.LocalJobs;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.slf4j.Logger;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * The jobs of this node, from their start or arrival to their end or departure. Thread-safe. Never calls
  * {@link JobMoves} while holding its lock.
  */
-final class JobRegistry implements AutoCloseable {
+final class JobRegistry implements JobSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobRegistry.class);
     private static final String ID_LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
     private static final int ID_LENGTH = 12;
@@ -290,7 +291,8 @@ final class JobRegistry implements AutoCloseable {
         return found;
     }
 
-    Map<String, Set<Integer>> members(List<Job> jobs) {
+    @Override
+    public Map<String, Set<Integer>> members(List<Job> jobs) {
         return members.of(jobs);
     }
 
@@ -314,7 +316,8 @@ final class JobRegistry implements AutoCloseable {
                         .findFirst());
     }
 
-    List<Job> running() {
+    @Override
+    public List<Job> running() {
         return table.running();
     }
 

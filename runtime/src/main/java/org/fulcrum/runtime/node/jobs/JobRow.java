@@ -68,7 +68,7 @@ public record JobRow(
 
     /** Returns the name for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */
     public String title() {
-        return slurm == null ? name : (Job.SLURM_PREFIX + slurm.id + " " + name).strip();
+        return Job.title(slurm == null ? "" : slurm.id, name);
     }
 
     /**

@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
@@ -21,6 +23,7 @@ import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.node.archive.JobSource;
 import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.membership.Membership;
@@ -93,13 +96,14 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                 parts.moves,
                 parts.engine::homeProcesses,
                 parts.slurm::usageAway,
-                job -> slurm.transportOf(job).waitOf(job));
+                job -> slurm.transportOf(job).waitOf(job).map(JobWait::text));
         overview = new JobOverview(listing, slurm::transportOf);
         JobMover mover = new JobMover(
                 registry,
                 parts.moves,
                 slurm::transportOf,
                 new JobTargets(this::candidates, parts.reboots::awaitsReboot),
+                new JobMoveTimes(() -> site.nodes().stream().flatMap(row -> row.report().activities().stream())),
                 events::moveEnded);
         orders = new JobOrders(self, registry, parts.moves, mover, events, site);
         stored = new StoredJobs(
@@ -142,6 +146,10 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
 
     public JobSteering.Jobs forBalance() {
         return new AutomaticJobs(self, orders.mover(), site::exchangesJobsWith);
+    }
+
+    public JobSource forArchive() {
+        return registry;
     }
 
     public JobMoves moves() {
@@ -217,11 +225,10 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
         return switch (request) {
             case JobRequest.ListJobs r -> json(id, listing.rows(r.job(), viewOf(caller)));
             case JobRequest.Overview _ ->
-                new ControlMessage.JobControlAnswer(
+                forConsole(
                         id,
-                        ApiJson.write(overview.of(
-                                        viewOf(caller), storeWatch.rows(viewOf(caller)), drain::switchOffAnswer))
-                                .toString());
+                        overview.of(viewOf(caller), storeWatch.rows(viewOf(caller)), traits(), drain::switchOffAnswer));
+            case JobRequest.SurveySlurm r -> forConsole(id, parts.slurm.overview(viewOf(caller), r.node()));
             case JobRequest.Free r -> json(id, drain.free(r.subject()));
             case JobRequest.Identify r -> json(id, identify(r.pid()));
             case JobRequest.Explain r -> json(id, orders.explain(r.move(), caller));
@@ -258,6 +265,19 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
             case JobRequest.Reboot r ->
                 json(id, parts.reboots.answer(r, caller, () -> drain.switchOffNeeds(this::userName)));
         };
+    }
+
+    private HomeJobs.Traits traits() {
+        Optional<JobDrainOrder> order = parts.nodeDrain.jobOrder();
+        return new HomeJobs.Traits(
+                parts.slurm.watch().isPresent(),
+                parts.store.isPresent(),
+                order.isPresent(),
+                order.filter(JobDrainOrder::hibernates).isPresent());
+    }
+
+    private static ControlMessage.Answer forConsole(long id, Object value) {
+        return new ControlMessage.JobControlAnswer(id, ApiJson.write(value).toString());
     }
 
     private static ControlMessage.Answer json(long id, Object value) {

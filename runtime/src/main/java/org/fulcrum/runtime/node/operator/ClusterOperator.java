@@ -24,6 +24,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
@@ -222,6 +223,11 @@ public class ClusterOperator implements Operator {
     @Override
     public Jobs jobs() {
         return new JobOperator(member.requests(), caller);
+    }
+
+    @Override
+    public Reboots reboots() {
+        return new RebootOperator(request -> atOneNode(node -> member.requests().askAboutJobs(node, request, caller)));
     }
 
     /**

@@ -3,16 +3,19 @@ package org.fulcrum.runtime.node.operator;
 import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 import org.fulcrum.runtime.cluster.message.JobRequest;
@@ -54,11 +57,24 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
     }
 
     @Override
-    public CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles) {
+    public CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
         return requests.moveJob(
-                job.home(),
-                new JobRequest.Resume(job.id(), new Destination.Best().word(), acceptsChangedFiles, false),
-                caller);
+                job.home(), new JobRequest.Resume(job.id(), to.word(), acceptsChangedFiles, false), caller);
+    }
+
+    @Override
+    public CompletableFuture<String> cancel(JobKey job) {
+        // While the processes themselves move, the engine cancels their move.
+        return ask(job.home(), new JobRequest.CancelHandover(job.id(), job.pid()), String.class)
+                .exceptionallyCompose(failed -> failed.getCause() instanceof OperatorException refused
+                                && Set.of("not-moving", "other-release").contains(refused.code())
+                        ? requests.cancelMove(job.home(), job.pid(), caller)
+                        : CompletableFuture.failedFuture(failed));
+    }
+
+    @Override
+    public CompletableFuture<SlurmOverview> slurm(String asked, String node) {
+        return ask(asked, new JobRequest.SurveySlurm(node), SlurmOverview.class);
     }
 
     @Override
@@ -107,7 +123,8 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
                 step.reasons().stream()
                         .filter(Jobs::warnsOfDifference)
                         .map(Reason::text)
-                        .toList());
+                        .toList(),
+                step.lacksRoom());
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.reboot;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +12,12 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.reboot.RebootProgress;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.archive.PackedJson;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.membership.Membership;
@@ -36,6 +41,28 @@ public final class NodeReboots implements AutoCloseable {
             String state, String note, @Nullable RebootPlan plan) {
         public static final String RUNNING = "running";
         public static final String DONE = "done";
+
+        /** Returns this status for consoles. */
+        public RebootProgress toProgress() {
+            return plan == null
+                    ? RebootProgress.NONE
+                    : new RebootProgress(
+                            state,
+                            note,
+                            plan.by(),
+                            plan.reason(),
+                            Instant.ofEpochMilli(plan.startedMillis()),
+                            plan.hibernates(),
+                            plan.stop(),
+                            plan.nodes().stream()
+                                    .map(node -> new RebootProgress.Node(
+                                            node.name(),
+                                            node.stage(),
+                                            Instant.ofEpochMilli(node.sinceMillis()),
+                                            node.detail()))
+                                    .toList(),
+                            plan.warnings());
+        }
     }
 
     private final String self;
@@ -47,12 +74,13 @@ public final class NodeReboots implements AutoCloseable {
     private volatile OptionalLong leaderSilentNanos = OptionalLong.empty();
 
     /** Reads the stored plan. */
-    public NodeReboots(Membership membership, LiveConfig config, NodeDrain drain, SlurmWatch slurm) {
+    public NodeReboots(
+            Membership membership, LiveConfig config, NodeDrain drain, SlurmWatch slurm, NodeArchive archive) {
         self = membership.name();
         this.config = config;
         store = new PlanStore(config.current().stateDirectory());
         requests = new RebootRequests(membership);
-        host = new RebootHost(membership, config::current, drain, slurm);
+        host = new RebootHost(membership, config::current, drain, slurm, archive::announceAbsence);
     }
 
     /** Continues the reboot that this node leads. */
@@ -82,8 +110,8 @@ public final class NodeReboots implements AutoCloseable {
             throws OperatorException {
         try {
             return switch (request.step()) {
-                case ORDER -> order(orderIn(request), caller);
-                case PREVIEW -> problems(orderIn(request));
+                case ORDER -> order(orderIn(request.json()), caller);
+                case PREVIEW -> problems(orderIn(request.json()));
                 case STATUS -> visible(status(request.json().isEmpty()), caller);
                 case CANCEL -> cancel(caller, request.json().isEmpty());
                 case COPY ->
@@ -105,10 +133,10 @@ public final class NodeReboots implements AutoCloseable {
         }
     }
 
-    private static RebootOrder orderIn(JobRequest.Reboot request) throws OperatorException {
+    /** Reads an order, and refuses a wrong one. */
+    public static RebootOrder orderIn(String json) throws OperatorException {
         try {
-            return Objects.requireNonNull(
-                    PackedJson.GSON.fromJson(request.json(), RebootOrder.class), "the order is empty");
+            return Objects.requireNonNull(PackedJson.GSON.fromJson(json, RebootOrder.class), "the order is empty");
         } catch (RuntimeException wrong) {
             throw new OperatorException(
                     "bad-request", Failures.describe(Objects.requireNonNullElse(wrong.getCause(), wrong)));
@@ -206,9 +234,9 @@ public final class NodeReboots implements AutoCloseable {
     }
 
     static Status statusOf(RebootPlan plan, String note) {
-        String end = plan.count(RebootPlan.Stage.FAILED) > 0
+        String end = plan.count(RebootStage.FAILED) > 0
                 ? "failed"
-                : plan.count(RebootPlan.Stage.SKIPPED) > 0 ? "cancelled" : Status.DONE;
+                : plan.count(RebootStage.SKIPPED) > 0 ? "cancelled" : Status.DONE;
         return new Status(plan.hasEnded() ? end : Status.RUNNING, note, plan);
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.RecordFiles;
@@ -44,7 +45,7 @@ final class PlanStore {
     private void set(RebootPlan next) {
         plan = Optional.of(next);
         due = next.nodes().stream()
-                .filter(node -> node.stage() == RebootPlan.Stage.WAITING)
+                .filter(node -> node.stage() == RebootStage.WAITING)
                 .map(RebootPlan.Node::name)
                 .collect(Collectors.toSet());
     }

@@ -44,6 +44,7 @@ final class RebootHost {
     private final Supplier<NodeConfig> config;
     private final NodeDrain drain;
     private final SlurmWatch slurm;
+    private final Runnable beforeFarewell;
     private final String boot = ProcFs.currentBoot();
     private final Recent<List<SlurmJob>> slurmJobs;
     private volatile boolean isRestarting;
@@ -51,7 +52,13 @@ final class RebootHost {
     private volatile Probe.Check check = Probe.Check.NOT_RUN;
     private volatile String checkOutput = "";
 
-    RebootHost(Membership membership, Supplier<NodeConfig> config, NodeDrain drain, SlurmWatch slurm) {
+    RebootHost(
+            Membership membership,
+            Supplier<NodeConfig> config,
+            NodeDrain drain,
+            SlurmWatch slurm,
+            Runnable beforeFarewell) {
+        this.beforeFarewell = beforeFarewell;
         this.membership = membership;
         this.config = config;
         this.drain = drain;
@@ -142,6 +149,7 @@ final class RebootHost {
     /** The node says farewell first, so that it does not count as dead even if the command cuts the power. */
     private void runCommand(NodeConfig.RebootRules rules) {
         LOG.info(LogEvent.REBOOT_STEP, "running reboot.command");
+        beforeFarewell.run();
         LockSupport.parkNanos(FAREWELL_NANOS / 5);
         membership.setAbsent(true);
         LockSupport.parkNanos(FAREWELL_NANOS);

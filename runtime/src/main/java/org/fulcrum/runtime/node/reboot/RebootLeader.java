@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
@@ -71,7 +72,7 @@ final class RebootLeader {
         LOG.info(
                 LogEvent.REBOOT_STEP,
                 "the rolling reboot has ended: {} of {} nodes are done",
-                plan.count(RebootPlan.Stage.DONE),
+                plan.count(RebootStage.DONE),
                 plan.nodes().size());
         String unusedStop = requests.copy(plan, requests.nodes());
     }
@@ -98,7 +99,7 @@ final class RebootLeader {
     }
 
     private boolean isOwnReboot(RebootPlan.Node node) {
-        return node.name().equals(requests.membership().name()) && node.stage() != RebootPlan.Stage.WAITING;
+        return node.name().equals(requests.membership().name()) && node.stage() != RebootStage.WAITING;
     }
 
     private RebootPlan carryOut(RebootPlan plan, RebootSteps.Order order) {
@@ -125,7 +126,7 @@ final class RebootLeader {
             if (node.stage() == before.nodes().get(i).stage()) {
                 continue;
             }
-            if (node.stage() == RebootPlan.Stage.FAILED) {
+            if (node.stage() == RebootStage.FAILED) {
                 LOG.error(LogEvent.REBOOT_FAILED, "the rolling reboot stops at {}: {}", node.name(), node.detail());
             } else {
                 LOG.info(

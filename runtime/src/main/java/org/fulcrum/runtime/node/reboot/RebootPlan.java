@@ -3,6 +3,8 @@ package org.fulcrum.runtime.node.reboot;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 
 /**
  * A rolling reboot and its progress. Each node stores the latest one that it knows. The names of the components are
@@ -25,32 +27,6 @@ public record RebootPlan(
         String stop,
         List<Node> nodes,
         List<String> warnings) {
-    /** The stages of a node, in their usual order. */
-    public enum Stage {
-        WAITING,
-        /** The node gets the order to drain. */
-        CLOSING,
-        /** Jobs are leaving. */
-        EMPTYING,
-        /** A job cannot leave. The node waits for its end, and does not count as out of service. */
-        BLOCKED,
-        REBOOTING,
-        CHECKING,
-        /** The node is healthy, and gets its former availability. */
-        OPENING,
-        DONE,
-        /** The reboot has stopped, and the node gets its former availability. */
-        REOPENING,
-        /** The node was not rebooted, because the reboot has stopped. */
-        SKIPPED,
-        /** The node stays closed. */
-        FAILED;
-
-        /** Returns whether nothing more happens to the node. */
-        public boolean isFinal() {
-            return this == DONE || this == SKIPPED || this == FAILED;
-        }
-    }
 
     /**
      * One node.
@@ -63,14 +39,14 @@ public record RebootPlan(
      */
     public record Node(
             String name,
-            Stage stage,
+            RebootStage stage,
             long sinceMillis,
             long seenMillis,
             String boot,
             NodeAvailability.State before,
             String reasonBefore,
             String detail) {
-        Node in(Stage next, long nowMillis, String text) {
+        Node in(RebootStage next, long nowMillis, String text) {
             return new Node(name, next, nowMillis, seenMillis, boot, before, reasonBefore, text);
         }
 
@@ -85,7 +61,7 @@ public record RebootPlan(
 
     static RebootPlan of(RebootOrder order, String leader, String by, long nowMillis) {
         List<Node> nodes = order.nodes().stream()
-                .map(name -> new Node(name, Stage.WAITING, 0, 0, "", NodeAvailability.State.OPEN, "", ""))
+                .map(name -> new Node(name, RebootStage.WAITING, 0, 0, "", NodeAvailability.State.OPEN, "", ""))
                 .toList();
         return new RebootPlan(
                 leader,
@@ -94,7 +70,7 @@ public record RebootPlan(
                 0,
                 order.atOnce(),
                 order.hibernates(),
-                order.drainReason(),
+                order.reason().isEmpty() ? "reboot" : "reboot: " + order.reason(),
                 "",
                 nodes,
                 List.of());
@@ -106,7 +82,7 @@ public record RebootPlan(
     }
 
     /** Returns the number of nodes in a stage. */
-    public long count(Stage stage) {
+    public long count(RebootStage stage) {
         return nodes.stream().filter(node -> node.stage == stage).count();
     }
 
@@ -136,7 +112,7 @@ public record RebootPlan(
                 "",
                 NodeAvailability.State.OPEN,
                 "",
-                node.stage == Stage.FAILED ? node.detail : ""));
+                node.stage == RebootStage.FAILED ? node.detail : ""));
     }
 
     /** Returns the plan without the texts that may name the files of users. */

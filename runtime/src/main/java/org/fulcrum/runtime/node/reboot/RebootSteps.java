@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.NodeNeed;
-import org.fulcrum.runtime.node.reboot.RebootPlan.Stage;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 
 /**
  * Decides the next steps of a rolling reboot. Does no I/O. Each order can be repeated, so a new runtime simply
@@ -25,8 +25,8 @@ final class RebootSteps {
 
     private static final int MAX_WARNINGS = 100;
     private static final int MAX_DETAIL_CHARS = 400;
-    private static final Set<Stage> OUT_OF_SERVICE =
-            Set.of(Stage.CLOSING, Stage.EMPTYING, Stage.REBOOTING, Stage.CHECKING);
+    private static final Set<RebootStage> OUT_OF_SERVICE =
+            Set.of(RebootStage.CLOSING, RebootStage.EMPTYING, RebootStage.REBOOTING, RebootStage.CHECKING);
 
     /** The orders that the leader can give a node. */
     enum Kind {
@@ -38,7 +38,7 @@ final class RebootSteps {
     }
 
     /** An order, and the stage of the node after it has succeeded. */
-    record Order(RebootPlan.Node node, Kind kind, Stage next) {}
+    record Order(RebootPlan.Node node, Kind kind, RebootStage next) {}
 
     /** The plan, which must be stored before the orders are sent. */
     record Turn(RebootPlan plan, List<Order> orders) {}
@@ -60,7 +60,8 @@ final class RebootSteps {
     /** Returns the nodes whose state {@link #next} needs. */
     static List<String> toProbe(RebootPlan plan) {
         return plan.nodes().stream()
-                .filter(node -> node.stage() != Stage.WAITING && !node.stage().isFinal())
+                .filter(node ->
+                        node.stage() != RebootStage.WAITING && !node.stage().isFinal())
                 .map(RebootPlan.Node::name)
                 .toList();
     }
@@ -77,7 +78,7 @@ final class RebootSteps {
                         .orElseGet(() -> whileSilent(node)))
                 .collect(Collectors.toCollection(ArrayList::new));
         RebootPlan next = nodes.stream()
-                .filter(node -> node.stage() == Stage.FAILED)
+                .filter(node -> node.stage() == RebootStage.FAILED)
                 .findFirst()
                 .map(node -> plan.stopped(node.name() + " has failed"))
                 .orElse(plan);
@@ -88,27 +89,27 @@ final class RebootSteps {
                                 .count()
                 : 0;
         // A node that has become empty after a wait comes before those that still work.
-        nodes.replaceAll(node -> node.stage() == Stage.BLOCKED
+        nodes.replaceAll(node -> node.stage() == RebootStage.BLOCKED
                         && probes.containsKey(node.name())
                         && probes.get(node.name()).emptying().needs().isEmpty()
                         && freeTurns-- > 0
-                ? node.in(Stage.EMPTYING, nowMillis, "")
+                ? node.in(RebootStage.EMPTYING, nowMillis, "")
                 : node);
-        nodes.replaceAll(node -> node.stage() != Stage.WAITING
+        nodes.replaceAll(node -> node.stage() != RebootStage.WAITING
                 ? node
                 : !next.stop().isEmpty()
-                        ? node.in(Stage.SKIPPED, nowMillis, "")
+                        ? node.in(RebootStage.SKIPPED, nowMillis, "")
                         : freeTurns-- > 0
-                                ? node.in(Stage.CLOSING, nowMillis, "").seen(nowMillis)
+                                ? node.in(RebootStage.CLOSING, nowMillis, "").seen(nowMillis)
                                 : node);
         return new Turn(next.with(nodes, warnings), orders);
     }
 
     private RebootPlan.Node whileSilent(RebootPlan.Node node) {
-        if (node.stage() == Stage.WAITING || node.stage().isFinal()) {
+        if (node.stage() == RebootStage.WAITING || node.stage().isFinal()) {
             return node;
         }
-        boolean isRebooting = node.stage() == Stage.REBOOTING;
+        boolean isRebooting = node.stage() == RebootStage.REBOOTING;
         if (isLate(isRebooting ? node.sinceMillis() : node.seenMillis())) {
             return failed(
                     node,
@@ -122,7 +123,7 @@ final class RebootSteps {
     }
 
     private RebootPlan.Node failed(RebootPlan.Node node, String cause) {
-        return node.in(Stage.FAILED, nowMillis, PlainText.shortened(cause, MAX_DETAIL_CHARS));
+        return node.in(RebootStage.FAILED, nowMillis, PlainText.shortened(cause, MAX_DETAIL_CHARS));
     }
 
     private RebootPlan.Node advance(RebootPlan.Node node, Probe probe) {
@@ -132,17 +133,18 @@ final class RebootSteps {
             case REBOOTING -> reboot(node, probe);
             case CHECKING -> check(node, probe);
             case OPENING -> {
-                boolean hasFollower = !plan.hibernates() && plan.count(Stage.CLOSING) + plan.count(Stage.EMPTYING) > 0;
+                boolean hasFollower =
+                        !plan.hibernates() && plan.count(RebootStage.CLOSING) + plan.count(RebootStage.EMPTYING) > 0;
                 yield hasFollower && nowMillis - node.sinceMillis() < HEAD_START_MILLIS
                         ? node
-                        : order(node, Kind.RESTORE, Stage.DONE);
+                        : order(node, Kind.RESTORE, RebootStage.DONE);
             }
-            case REOPENING -> order(node, Kind.RESTORE, Stage.SKIPPED);
+            case REOPENING -> order(node, Kind.RESTORE, RebootStage.SKIPPED);
             case WAITING, DONE, SKIPPED, FAILED -> node;
         };
     }
 
-    private RebootPlan.Node order(RebootPlan.Node node, Kind kind, Stage next) {
+    private RebootPlan.Node order(RebootPlan.Node node, Kind kind, RebootStage next) {
         orders.add(new Order(node, kind, next));
         return node;
     }
@@ -162,7 +164,7 @@ final class RebootSteps {
                         probe.availability(),
                         probe.reason(),
                         "");
-        return order(known, Kind.DRAIN, Stage.EMPTYING);
+        return order(known, Kind.DRAIN, RebootStage.EMPTYING);
     }
 
     private RebootPlan.Node empty(RebootPlan.Node node, Probe probe) {
@@ -171,12 +173,12 @@ final class RebootSteps {
             return failed(node, "another order has replaced its drain");
         }
         if (!probe.boot().equals(node.boot())) {
-            return node.in(Stage.CHECKING, nowMillis, "");
+            return node.in(RebootStage.CHECKING, nowMillis, "");
         }
-        if (plan.count(Stage.FAILED) > 0 || !plan.stop().isEmpty() && node.stage() == Stage.BLOCKED) {
-            return node.in(Stage.REOPENING, nowMillis, "");
+        if (plan.count(RebootStage.FAILED) > 0 || !plan.stop().isEmpty() && node.stage() == RebootStage.BLOCKED) {
+            return node.in(RebootStage.REOPENING, nowMillis, "");
         }
-        if (needs.isEmpty() && node.stage() == Stage.BLOCKED) {
+        if (needs.isEmpty() && node.stage() == RebootStage.BLOCKED) {
             return node.with("is empty, and waits for its turn");
         }
         if (needs.isEmpty()) {
@@ -186,14 +188,14 @@ final class RebootSteps {
                     .limit(Math.max(0, MAX_WARNINGS - warnings.size()))
                     .toList()
                     .forEach(warnings::add);
-            return order(node.in(Stage.REBOOTING, nowMillis, ""), Kind.RESTART, Stage.REBOOTING);
+            return order(node.in(RebootStage.REBOOTING, nowMillis, ""), Kind.RESTART, RebootStage.REBOOTING);
         }
         String text = describe(needs, probe.until());
-        if (node.stage() == Stage.EMPTYING && needs.stream().anyMatch(NodeNeed::underWay)) {
-            return node.in(Stage.EMPTYING, nowMillis, text);
+        if (node.stage() == RebootStage.EMPTYING && needs.stream().anyMatch(NodeNeed::underWay)) {
+            return node.in(RebootStage.EMPTYING, nowMillis, text);
         }
-        return node.stage() == Stage.EMPTYING && nowMillis - node.sinceMillis() > BLOCKED_MILLIS
-                ? node.in(Stage.BLOCKED, nowMillis, text)
+        return node.stage() == RebootStage.EMPTYING && nowMillis - node.sinceMillis() > BLOCKED_MILLIS
+                ? node.in(RebootStage.BLOCKED, nowMillis, text)
                 : node.with(text);
     }
 
@@ -210,7 +212,7 @@ final class RebootSteps {
 
     private RebootPlan.Node reboot(RebootPlan.Node node, Probe probe) {
         if (!probe.boot().equals(node.boot())) {
-            return node.in(Stage.CHECKING, nowMillis, "");
+            return node.in(RebootStage.CHECKING, nowMillis, "");
         }
         if (!probe.failure().isEmpty() || isLate(node.sinceMillis())) {
             return failed(
@@ -223,18 +225,18 @@ final class RebootSteps {
             return node;
         }
         return probe.emptying().isOrdered() && probe.emptying().needs().isEmpty()
-                ? order(node, Kind.RESTART, Stage.REBOOTING)
-                : node.in(Stage.EMPTYING, nowMillis, "");
+                ? order(node, Kind.RESTART, RebootStage.REBOOTING)
+                : node.in(RebootStage.EMPTYING, nowMillis, "");
     }
 
     private RebootPlan.Node check(RebootPlan.Node node, Probe probe) {
         return switch (probe.check()) {
-            case PASSED -> node.in(Stage.OPENING, nowMillis, "");
+            case PASSED -> node.in(RebootStage.OPENING, nowMillis, "");
             case FAILED -> failed(node, "reboot.check " + probe.checkOutput());
             case RUNNING -> node.with("");
             case NOT_RUN -> {
                 if (probe.notReady().isEmpty()) {
-                    yield order(node.with(""), Kind.CHECK, Stage.CHECKING);
+                    yield order(node.with(""), Kind.CHECK, RebootStage.CHECKING);
                 }
                 yield isLate(node.sinceMillis()) ? failed(node, probe.notReady()) : node.with(probe.notReady());
             }

@@ -6,6 +6,8 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.node.reboot.NodeReboots;
 import org.fulcrum.runtime.node.socket.ApiJson;
 
 /**
@@ -43,7 +45,20 @@ final class ConsoleCalls {
             case "job-explain" -> operator.jobs().explain(job(fields), Destination.parse(fields.text("to")));
             case "job-migrate" -> operator.jobs().move(job(fields), Destination.parse(fields.text("to")));
             case "job-hibernate" -> operator.jobs().hibernate(job(fields), fields.flag("nohup"));
-            case "job-resume" -> operator.jobs().resume(job(fields), fields.flag("force"));
+            case "job-resume" ->
+                operator.jobs()
+                        .resume(
+                                job(fields),
+                                Destination.parse(fields.optionalText("to").orElse("best")),
+                                fields.flag("force"));
+            case "job-cancel" -> operator.jobs().cancel(job(fields));
+            case "slurm" ->
+                operator.jobs()
+                        .slurm(fields.text("node"), fields.optionalText("of").orElse(""));
+            case "reboot-status" -> operator.reboots().latest();
+            case "reboot-problems" -> operator.reboots().problems(rebootOrder(fields));
+            case "reboot" -> operator.reboots().order(rebootOrder(fields));
+            case "reboot-cancel" -> operator.reboots().cancel();
             case "job-cancel-resume" -> operator.jobs().cancelResume(fields.text("node"), fields.text("job"));
             case "job-kill" -> operator.jobs().signal(job(fields), fields.number("signal"));
             case "job-drain-plan" -> operator.jobs().planDrain(fields.text("node"), fields.flag("hibernate"));
@@ -60,6 +75,7 @@ final class ConsoleCalls {
             case "node-samples" -> operator.archive().nodeSamples(fields.text("node"));
             case "cluster-samples" -> operator.archive().clusterSamples();
             case "snapshot-at" -> operator.archive().snapshotAt(fields.time("time"));
+            case "jobs-at" -> operator.archive().jobsAt(fields.time("time"));
             default -> throw new OperatorException("unknown-verb", "no such call: " + call);
         };
         // Each step of a move has its own timeout, so the wait needs none.
@@ -70,5 +86,9 @@ final class ConsoleCalls {
 
     private static JobKey job(RequestFields fields) throws OperatorException {
         return new JobKey(fields.text("job"), fields.text("home"), fields.numberOrZero("pid"));
+    }
+
+    private static RebootOrder rebootOrder(RequestFields fields) throws OperatorException {
+        return NodeReboots.orderIn(fields.optionalText("order").orElse(""));
     }
 }

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.jobs.JobJson;
@@ -175,9 +176,11 @@ record JobVerbs(
         JobRow job = knownJob(id());
         JobRow.Stored image = job.stored();
         if (image == null) {
-            return requireLiving(job).slurm() == null
-                    ? cancel(new ProcessKey(job.home(), job.pid()))
-                    : cancelHandover(job);
+            return LocalReplies.ok(
+                    "to",
+                    new JsonPrimitive(LocalReplies.await(reply.operator()
+                            .jobs()
+                            .cancel(new JobKey(job.id(), requireLiving(job).home(), job.pid())))));
         }
         if (image.resumingOn().isEmpty()) {
             throw new OperatorException(
@@ -186,18 +189,6 @@ record JobVerbs(
                             + (job.detail().isEmpty() ? "" : "; the job is stored, and " + job.detail()));
         }
         return LocalReplies.ok("to", ask(image.resumingOn(), new JobRequest.CancelResume(job.id())));
-    }
-
-    /** While the processes themselves move, the engine cancels their move. */
-    private JsonObject cancelHandover(JobRow job) throws OperatorException {
-        try {
-            return LocalReplies.ok("to", ask(job.home(), new JobRequest.CancelHandover(job.id(), job.pid())));
-        } catch (OperatorException refused) {
-            if (!Set.of("not-moving", "other-release").contains(refused.code())) {
-                throw refused;
-            }
-            return cancel(new ProcessKey(job.home(), job.pid()));
-        }
     }
 
     private JsonObject cancel(ProcessKey process) throws OperatorException {

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.OffNode;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -28,6 +29,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobName;
 import org.fulcrum.runtime.mailbox.MailLane;
 
 /**
@@ -75,6 +77,17 @@ final class SnapshotJson {
         json.add(
                 "notResponding",
                 array(s.losses().stream().filter(NodeLoss::isNotResponding).toList(), SnapshotJson::loss));
+        json.add("off", array(s.off(), SnapshotJson::off));
+        return json;
+    }
+
+    private static JsonObject off(OffNode node) {
+        JsonObject json = new JsonObject();
+        json.addProperty("node", node.node());
+        json.addProperty("site", node.site());
+        json.addProperty("since", node.since().toString());
+        json.addProperty("by", node.orderedBy());
+        json.addProperty("reason", node.reason());
         return json;
     }
 
@@ -93,6 +106,9 @@ final class SnapshotJson {
     private static JsonObject program(NodeLoss.Program program) {
         JsonObject line = program(program.key().toString(), program.command());
         line.addProperty("user", program.user());
+        Optional<JobName> job = program.job().filter(known -> !known.id().isEmpty());
+        line.addProperty("job", job.map(JobName::id).orElse(null));
+        line.addProperty("jobName", job.map(JobName::name).orElse(null));
         return line;
     }
 

@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,6 +19,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
@@ -69,6 +71,7 @@ final class Requeue {
     private final TargetReservation reservation;
     private final CompletableFuture<MoveResult> end = new CompletableFuture<>();
     private final long startNanos = System.nanoTime();
+    private final Instant started = Instant.now();
     private volatile RequeueRecord record;
     private MoveResult result = rolledBack("the handover was interrupted");
     private long requeuedNanos = startNanos;
@@ -120,11 +123,12 @@ final class Requeue {
     }
 
     /** Returns what the job waits for; empty while it does not wait for Slurm. */
-    Optional<String> describeWait() {
+    Optional<JobWait> describeWait() {
         boolean isFrozen = record.isPaused() && context.jobs.fateOf(job) == LocalJobs.Fate.RUNS_HERE;
         return Optional.of(trouble.isEmpty() ? waitsFor : trouble)
                 .filter(cause -> !cause.isEmpty())
-                .map(cause -> (isFrozen ? "is frozen, and " : "") + "waits for Slurm: " + cause);
+                .map(cause -> new JobWait(
+                        (isFrozen ? "is frozen, and " : "") + "waits for Slurm: " + cause, cause, started, true));
     }
 
     /** Returns whether Slurm has ended the job's allocation for this handover. */

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -230,7 +231,7 @@ record RequeueCheck(
                         + (demands.isExclusive()
                                 ? "a whole node"
                                 : demands.processors() + (demands.processors() == 1 ? " processor" : " processors"))
-                        + " and " + demands.memoryBytes() / 1_000_000 + " MB in partition " + demands.partition()
+                        + " and " + ByteSize.of(demands.memoryBytes()) + " in partition " + demands.partition()
                         + ", and Slurm has no such room on " + where);
     }
 

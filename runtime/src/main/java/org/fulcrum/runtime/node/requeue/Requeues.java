@@ -21,6 +21,7 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
@@ -281,10 +282,8 @@ final class Requeues implements JobTransport {
     }
 
     @Override
-    public Optional<String> waitOf(Job job) {
-        return of(job.id())
-                .flatMap(Requeue::describeWait)
-                .or(() -> rooms.waitOf(job).map(reason -> "continues until Slurm has room on another node: " + reason));
+    public Optional<JobWait> waitOf(Job job) {
+        return of(job.id()).flatMap(Requeue::describeWait).or(() -> rooms.waitOf(job));
     }
 
     /** Each rollback costs two requeues. */

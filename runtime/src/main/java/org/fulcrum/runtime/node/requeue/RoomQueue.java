@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.Placeholder;
@@ -31,7 +33,7 @@ final class RoomQueue {
     private static final long EXCLUSION_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /** The placeholder of a job. Its node is empty while it waits. */
-    private record Place(String slurmId, String reason, String node, long sinceNanos) {}
+    private record Place(String slurmId, String reason, String node, Instant submitted, long sinceNanos) {}
 
     private record Exclusion(String jobId, String node) {}
 
@@ -80,15 +82,19 @@ final class RoomQueue {
         } catch (SlurmException refused) { // the partition may be closed to root's account
             id = placeholder.submitAsOwner(false);
         }
-        byJob.put(job.id(), new Place(id, "Priority", "", now));
+        byJob.put(job.id(), new Place(id, "Priority", "", Instant.now(), now));
         LOG.info(LogEvent.SLURM_HANDOVER, "job {} waits for room, with the placeholder {}", job.label(), id);
     }
 
-    /** Returns Slurm's reason, while the placeholder of a job has not started. */
-    Optional<String> waitOf(Job job) {
+    /** Returns the wait of a job whose placeholder has not started. */
+    Optional<JobWait> waitOf(Job job) {
         return Optional.ofNullable(byJob.get(job.id()))
                 .filter(place -> place.node.isEmpty())
-                .map(Place::reason);
+                .map(place -> new JobWait(
+                        "continues until Slurm has room on another node: " + place.reason,
+                        place.reason,
+                        place.submitted,
+                        false));
     }
 
     /** Returns the node on which the placeholder of a job runs, by its name in Slurm. */
@@ -137,7 +143,11 @@ final class RoomQueue {
             return job.isRunning() && !place.node.isEmpty()
                     ? place
                     : new Place(
-                            place.slurmId, job.waitsFor(), job.isRunning() ? job.nodeList() : "", System.nanoTime());
+                            place.slurmId,
+                            job.waitsFor(),
+                            job.isRunning() ? job.nodeList() : "",
+                            place.submitted,
+                            System.nanoTime());
         });
         if (!found.isEmpty()) {
             SlurmController.cancel(found.keySet().toArray(String[]::new));

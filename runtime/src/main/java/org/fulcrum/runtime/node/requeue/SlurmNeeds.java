@@ -27,8 +27,8 @@ public final class SlurmNeeds {
     public List<NodeNeed> ofHandovers() {
         return requeues.all().stream()
                 .map(requeue -> requeue.describeWait()
-                        .map(text ->
-                                new NodeNeed(NodeNeed.Kind.JOB, requeue.job().id(), text, !requeue.isStuck()))
+                        .map(wait ->
+                                new NodeNeed(NodeNeed.Kind.JOB, requeue.job().id(), wait.text(), !requeue.isStuck()))
                         .orElse(NodeNeed.moving(requeue.job().id())))
                 .sorted(Comparator.comparing(NodeNeed::subject))
                 .toList();

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.job.Job;
@@ -208,10 +209,10 @@ public final class AwayProcesses implements Peers {
                 .ifPresent(pid -> {
                     LOG.warn(
                             LogEvent.GUEST_KILLED,
-                            "killing process {}: on all nodes together, Slurm job {} exceeds its {} MB",
+                            "killing process {}: on all nodes together, Slurm job {} exceeds its {}",
                             pid,
                             job.id(),
-                            job.limitBytes() / 1_000_000);
+                            ByteSize.of(job.limitBytes()));
                     Signals.send(pid, SIGKILL);
                 });
     }

@@ -4,6 +4,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmNode;
 
@@ -65,8 +66,8 @@ record FreeRoom(BitSet processors, long memoryBytes, boolean hasJobs, Optional<S
             return closure;
         }
         if (guests.bytes > memoryBytes) {
-            return Optional.of("Slurm leaves %d MB for guests, and they would need %d MB"
-                    .formatted(memoryBytes / 1_000_000, guests.bytes / 1_000_000));
+            return Optional.of("Slurm leaves %s for guests, and they would need %s"
+                    .formatted(ByteSize.of(memoryBytes), ByteSize.of(guests.bytes)));
         }
         return hasJobs && guests.demand > processors.cardinality() + TOLERANCE
                 ? Optional.of(

@@ -6,11 +6,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.node.config.LiveConfig;
+import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.HomeReturns;
 import org.fulcrum.runtime.scheduling.NodeDrain;
@@ -24,6 +27,7 @@ public final class NodeSlurm implements SlurmAdmission, AutoCloseable {
     private final AwayProcesses away;
     private final SlurmWatch watch;
     private final SlurmGuests guests;
+    private final SlurmSurvey survey = new SlurmSurvey();
 
     /** Creates the parts, and keeps the balance from moving processes out of their allocation. */
     public NodeSlurm(
@@ -93,6 +97,14 @@ public final class NodeSlurm implements SlurmAdmission, AutoCloseable {
     @Override
     public Optional<String> homeRefusal() {
         return guests.homeRefusal();
+    }
+
+    /** Returns Slurm's nodes and jobs for a console: one node completely, or all nodes if the name is empty. */
+    public SlurmOverview overview(Visibility view, String node) throws OperatorException {
+        if (!watch.isPresent()) {
+            throw new OperatorException("no-slurm", "this node is no node of Slurm");
+        }
+        return survey.overview(view, node);
     }
 
     /** Applies the limits that a home node has sent. Returns the usage of its guests. */

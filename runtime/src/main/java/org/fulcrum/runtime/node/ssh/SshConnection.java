@@ -30,9 +30,11 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.connection.Connection;
+import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.socket.ApiJson;
 import org.fulcrum.runtime.node.socket.LocalClient;
@@ -215,6 +217,11 @@ public final class SshConnection implements Connection, Archive {
     }
 
     @Override
+    public Reboots reboots() {
+        return new SshReboots(this);
+    }
+
+    @Override
     public Archive archive() {
         return this;
     }
@@ -237,6 +244,11 @@ public final class SshConnection implements Connection, Archive {
     @Override
     public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
         return call("snapshot-at", Map.of("time", time), ClusterSnapshot.class);
+    }
+
+    @Override
+    public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
+        return call("jobs-at", Map.of("time", time), JobSnapshot[].class).thenApply(List::of);
     }
 
     @Override

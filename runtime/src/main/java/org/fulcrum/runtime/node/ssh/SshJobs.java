@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.ssh;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.Destination;
@@ -9,13 +10,20 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 
 /** The queries and orders for jobs of a console that reaches a node through ssh. */
 record SshJobs(SshConnection connection) implements Jobs {
+    private static Map<String, Object> fields(JobKey job) {
+        return new HashMap<>(Map.of("job", job.id(), "home", job.home(), "pid", job.pid()));
+    }
+
     private static Map<String, Object> fields(JobKey job, String name, Object value) {
-        return Map.of("job", job.id(), "home", job.home(), "pid", job.pid(), name, value);
+        Map<String, Object> fields = fields(job);
+        fields.put(name, value);
+        return fields;
     }
 
     @Override
@@ -39,8 +47,23 @@ record SshJobs(SshConnection connection) implements Jobs {
     }
 
     @Override
-    public CompletableFuture<MoveResult> resume(JobKey job, boolean acceptsChangedFiles) {
-        return connection.call("job-resume", fields(job, "force", acceptsChangedFiles), MoveResult.class);
+    public CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
+        Map<String, Object> fields = fields(job, "to", to.word());
+        fields.put("force", acceptsChangedFiles);
+        return connection.call("job-resume", fields, MoveResult.class);
+    }
+
+    @Override
+    public CompletableFuture<String> cancel(JobKey job) {
+        return connection.call("job-cancel", fields(job), String.class);
+    }
+
+    @Override
+    public CompletableFuture<SlurmOverview> slurm(String asked, String node) {
+        return connection.call(
+                "slurm",
+                node.isEmpty() ? Map.of("node", asked) : Map.of("node", asked, "of", node),
+                SlurmOverview.class);
     }
 
     @Override

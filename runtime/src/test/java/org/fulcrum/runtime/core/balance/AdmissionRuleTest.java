@@ -55,7 +55,7 @@ class AdmissionRuleTest {
     void processThatLeavesTooLittleFreeMemoryIsRefused() {
         NodeView nearlyFull = Clusters.node("self", 4, 1, 0, 8 * GB, 6 * GB);
         String why = refusal(nearlyFull, List.of(), arriving("a", "ann"), 0);
-        assertTrue(why.contains("75 % of its memory in use") && why.contains("1000 MB"), why);
+        assertTrue(why.contains("75 % of its memory in use") && why.contains("954 MiB"), why);
     }
 
     @Test

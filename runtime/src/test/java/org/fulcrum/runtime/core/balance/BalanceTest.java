@@ -59,7 +59,7 @@ class BalanceTest {
         assertTrue(reasons.contains("here:7 leaves a crowded node"), reasons);
         assertTrue(reasons.contains("here: demand 8.00 on 4 x 1"), reasons);
         assertTrue(reasons.contains("idle: demand 0.00 on 4 x 1, memory 0 % (0.5 s old)"), reasons);
-        assertTrue(reasons.contains("for a move of 0.27 s (100 MB)"), reasons);
+        assertTrue(reasons.contains("for a move of 0.27 s (95.4 MiB)"), reasons);
     }
 
     @Test

@@ -67,7 +67,7 @@ class DrainPlannerTest {
         DrainSteps plan = DrainPlanner.of(s, Parameters.DEFAULT);
         assertEquals(2, plan.staying().size());
         assertTrue(plan.staying().stream().anyMatch(stay -> stay.why().equals("device memory")));
-        assertTrue(plan.staying().stream().anyMatch(stay -> stay.why().contains("20000 MB")));
+        assertTrue(plan.staying().stream().anyMatch(stay -> stay.why().contains("18.6 GiB")));
     }
 
     @Property

@@ -92,7 +92,7 @@ class AdmissionTest {
         assertFalse(reply.accepted());
         assertEquals("", reply.token());
         assertEquals("no-memory", reply.reasons().getFirst().code());
-        assertTrue(reply.reasons().getFirst().text().startsWith("n2 has 167 MB free, the process needs 101 MB"));
+        assertTrue(reply.reasons().getFirst().text().startsWith("n2 has 159 MiB free, the process needs 96.3 MiB"));
     }
 
     @Test

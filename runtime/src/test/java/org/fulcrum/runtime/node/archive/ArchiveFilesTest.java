@@ -20,6 +20,7 @@ import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.EventExport;
 import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.job.JobName;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
@@ -35,6 +36,8 @@ class ArchiveFilesTest {
 
     private static final Visibility ROOT = new Visibility(Caller.runtimeOf("n1"), true);
     private static final Caller BOB = new Caller("bob", Role.OWNER, "n1", 6);
+
+    private static final JobLabel RENDER = new JobLabel("j-a", "12", "render", "sh secret", 5, "ann", 7);
 
     private final long now = System.currentTimeMillis();
 
@@ -72,7 +75,7 @@ class ArchiveFilesTest {
                 List.of("n1/1/1", "n1/1/3"),
                 log.read(0, ROOT).stream().map(StoredEvent::id).toList());
         assertTrue(EventExport.csv(List.of(log.read(0, ROOT).getFirst().toEvent()))
-                .endsWith("1970-01-01T01:00:01.000+01:00,move,n1,n2,n1:7,sh x,ann,n1,true,why,done,moved\r\n"));
+                .endsWith("1970-01-01T01:00:01.000+01:00,move,n1,n2,n1:7,sh x,ann,n1,true,why,done,moved,,\r\n"));
         assertEquals(List.of(move(3)), log.read(2000, ROOT));
     }
 
@@ -151,7 +154,7 @@ class ArchiveFilesTest {
                         0))
                 .toList();
         SnapshotLog log = new SnapshotLog(directory);
-        log.add(StoredSnapshot.of(now, rows, report -> "full", List.of(), Policies.defaultPolicy()));
+        log.add(StoredSnapshot.of(now, rows, report -> "full", List.of(), Policies.defaultPolicy(), List.of()));
 
         long snapshotsThatFit = 64L * 1024 * 1024 / bytesOnDisk();
         long shortestInterval = Archive.SNAPSHOT_AGE.toMillis() / snapshotsThatFit;
@@ -170,12 +173,28 @@ class ArchiveFilesTest {
 
     @Test
     void onlyOwnerAndOperatorsSeeTheWarningsOfAMove() {
-        StoredEvent event = move(1).ofJob("j-a", List.of("/tmp/plan stays behind"));
+        StoredEvent event = move(1).ofJob(RENDER, List.of("/tmp/plan stays behind"));
 
         assertEquals(
                 event.warnings(), event.visibleTo(ROOT).orElseThrow().toEvent().warnings());
         assertEquals(
                 List.of(),
                 event.visibleTo(new Visibility(BOB, true)).orElseThrow().warnings());
+    }
+
+    @Test
+    void otherUsersSeeTheIdOfAJobButNeitherItsNameNorItsArguments() {
+        StoredEvent event = move(1).ofJob(RENDER, List.of());
+
+        assertEquals(
+                Optional.of(new JobName("j-a", "slurm/12 render", "sh secret")),
+                event.visibleTo(ROOT).orElseThrow().toEvent().jobName());
+        assertEquals(
+                Optional.of(new JobName("j-a", "slurm/12", "sh")),
+                event.visibleTo(new Visibility(BOB, true))
+                        .orElseThrow()
+                        .toEvent()
+                        .jobName());
+        assertEquals(Optional.empty(), event.visibleTo(new Visibility(BOB, false)));
     }
 }

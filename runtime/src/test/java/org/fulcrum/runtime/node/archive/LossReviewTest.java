@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -11,18 +12,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.job.JobName;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Deaths and losses as the archivist n1 sees them, under virtual time. */
 class LossReviewTest {
@@ -33,12 +41,14 @@ class LossReviewTest {
     private final Set<String> refusing = new HashSet<>();
     private final Map<String, Loss> losses = new HashMap<>();
     private final List<StoredEvent> events = new ArrayList<>();
+    private final Rosters rosters = new Rosters();
     private long now = 1_000_000;
     private final DeathWatch watch = new DeathWatch((name, incarnation) -> left.contains(name), now);
     private final LossReview review = new LossReview(
             (name, incarnation) -> left.contains(name),
             (name, incarnation) -> refusing.contains(name),
             OutageTimeouts.DEFAULT,
+            rosters,
             events::add);
 
     /** The program n1:1 runs on n2, and the program n2:2 on n3. */
@@ -275,5 +285,92 @@ class LossReviewTest {
         pass(20);
         assertEquals(List.of(), shown());
         assertTrue(Loss.ORDER.compare(before.asDismissed(), before.revised(true, List.of(), List.of())) > 0);
+    }
+
+    private void close(String node, NodeAvailability.State state, String orderedBy, HomeReport... homes) {
+        reports.put(
+                node,
+                Reports.node(node)
+                        .incarnation(1)
+                        .sequence(2)
+                        .homes(List.of(homes))
+                        .availability(new NodeAvailability(
+                                state, "new memory", orderedBy, Instant.ofEpochMilli(now), 0, List.of()))
+                        .build());
+    }
+
+    private Optional<String> absenceOf(String node) {
+        return Optional.ofNullable(losses.get(node)).map(Loss::off).map(off -> off.orderedBy() + ": " + off.reason());
+    }
+
+    @Test
+    void drainedNodeIsOffUntilItIsBack() {
+        report("n2", 1, 2);
+        close("n3", NodeAvailability.State.DRAINED, "root@n1");
+        pass(1);
+        silence("n3");
+        refusing.add("n3");
+        pass(1000);
+        assertEquals(Optional.of("root@n1: new memory"), absenceOf("n3"));
+        assertEquals(List.of(), shown());
+        assertEquals(List.of("node n3"), listedEvents());
+
+        report("n3", now, 1);
+        pass(1);
+        assertEquals(Optional.empty(), absenceOf("n3"));
+        assertEquals(List.of(), shown());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "OPEN", mode = EnumSource.Mode.EXCLUDE)
+    void closedNodeWithADeputyDies(NodeAvailability.State state) {
+        report("n1", 1, 2);
+        close("n2", state, "root@n1", away("n3", 2));
+        pass(1);
+        silence("n2");
+        refusing.add("n2");
+        pass(10);
+
+        assertEquals(Optional.empty(), absenceOf("n2"));
+        assertEquals(List.of("n2 dead [] unreachable [n2:2]"), shown());
+    }
+
+    @Test
+    void nodeThatHasClosedItselfDies() {
+        report("n2", 1, 2);
+        close("n3", NodeAvailability.State.DRAINED, NodeAvailability.ITSELF);
+        pass(1);
+        silence("n3");
+        refusing.add("n3");
+        pass(10);
+
+        assertEquals(List.of("n3 dead []"), shown());
+    }
+
+    @Test
+    void lostJobHasOneEventWithItsName() {
+        JobLabel render = new JobLabel("j-a", "12", "render", "bash slurm_script", 0, "root", 5);
+        rosters.add(new Roster("n2", 1, List.of(new Roster.Entry(render, Set.of(5, 6))), Set.of(7)));
+        report("n1", 1, 2);
+        report(
+                "n2",
+                1,
+                2,
+                IntStream.of(5, 6, 7)
+                        .mapToObj(pid -> Reports.home("n2", pid).build())
+                        .toArray(HomeReport[]::new));
+        pass(1);
+        silence("n2");
+        pass(20);
+        report("n2", now, 1);
+        pass(1);
+
+        assertEquals(
+                List.of("", "slurm/12 render"),
+                EventLog.merge(events, List.of(), false).events().stream()
+                        .filter(event -> event.kind() == ClusterEvent.Kind.LOSS)
+                        .map(event -> event.jobName().map(JobName::name).orElse(""))
+                        .sorted()
+                        .toList());
     }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +41,7 @@ class JobDrainTest {
         JobTargets targets = new JobTargets(() -> Stream.of("n2", "n3")
                 .map(name -> new JobTargets.Candidate(name, IDLE, false))
                 .toList());
-        mover = new JobMover(registry, moves, _ -> moves, targets, ended::add);
+        mover = new JobMover(registry, moves, _ -> moves, targets, new JobMoveTimes(Stream::empty), ended::add);
         drain = new JobDrain(mover, started::add, clockMillis::get);
     }
 
@@ -140,5 +141,18 @@ class JobDrainTest {
                 Stream.of(young, large, valuable)
                         .sorted(JobDrain.precedence(new JobDrainOrder(false, Optional.of(Instant.MAX), false)))
                         .toList());
+    }
+
+    @Test
+    void jobWithoutRoomIsStoredWithOneEvent() throws Exception {
+        newJob();
+        List.of("n2", "n3").forEach(node -> moves.refusalByNode.put(node, Reason.blocker("no-memory", "full")));
+
+        drain.startMoves(new JobDrainOrder(false, Optional.empty(), true), "root@n1");
+        started.forEach(Runnable::run);
+
+        assertEquals(
+                List.of(Job.STORAGE + " moved"),
+                ended.stream().map(end -> end.target() + " " + end.outcome()).toList());
     }
 }

@@ -23,6 +23,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.cluster.codec.WireCodec;
 import org.fulcrum.runtime.node.archive.PackedJson;
 import org.junit.jupiter.api.Test;

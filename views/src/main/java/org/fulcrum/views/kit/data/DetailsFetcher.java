@@ -1,5 +1,6 @@
 package org.fulcrum.views.kit.data;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,8 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.SlurmOverview;
+import org.fulcrum.runtime.api.reboot.RebootProgress;
 
 /**
  * Asks nodes for the {@link ClusterDetails}. A node is asked for its jobs when its processes, its guests or its
@@ -37,12 +40,25 @@ final class DetailsFetcher {
     private static final int SLOWER_WITHOUT_PROCESSES = 4;
     private static final long ACCESS_INTERVAL_MILLIS = 30_000;
 
+    /** If no node of Slurm answers, the last overview stays for this time. */
+    private static final long SLURM_AGE_MILLIS = 60_000;
+
+    /**
+     * The overview of Slurm and the progress of a reboot are one question each, so this part of the interval is enough.
+     */
+    private static final int FASTER_FOR_SITE = 4;
+
     private final Operator operator;
     private final Map<String, Question> jobQuestions = new HashMap<>();
     private final Map<String, HomeJobs> jobs = new ConcurrentHashMap<>();
+    private final FormerJobs formerJobs = new FormerJobs();
     private final Question accessQuestion = new Question();
     private final Question partnersQuestion = new Question();
+    private final Question slurmQuestion = new Question();
+    private final Question rebootQuestion = new Question();
     private final AtomicInteger openQuestions = new AtomicInteger();
+    private volatile Optional<SlurmOverview> slurm = Optional.empty();
+    private volatile RebootProgress reboot = RebootProgress.NONE;
     private volatile Access access = Access.UNKNOWN;
     private volatile Map<String, NodePartners> partners = Map.of();
 
@@ -62,9 +78,7 @@ final class DetailsFetcher {
                 Supplier<CompletableFuture<T>> ask,
                 Consumer<T> answered) {
             long waitMillis = newCause == cause ? intervalMillis : intervalMillis / FASTER_AFTER_CHANGE;
-            if (isOpen
-                    || wasAsked && Math.abs(nowMillis - askedMillis) < waitMillis
-                    || openQuestions.get() >= MAX_OPEN_QUESTIONS) {
+            if (isOpen || wasAsked && Math.abs(nowMillis - askedMillis) < waitMillis) {
                 return;
             }
             isOpen = true;
@@ -109,8 +123,32 @@ final class DetailsFetcher {
                     answer -> partners =
                             answer.stream().collect(Collectors.toMap(NodePartners::node, node -> node, (a, _) -> a)));
         }
+        rebootQuestion.askIfDue(
+                now,
+                reboot.isRunning() ? interval / FASTER_FOR_SITE : interval,
+                snapshot.nodes().stream()
+                        .filter(node -> !node.availability().isOpen())
+                        .count(),
+                operator.reboots()::latest,
+                answer -> reboot = answer);
         askForJobs(snapshot, now, interval);
-        return new ClusterDetails(jobs, access, partners);
+        askForSlurm(snapshot, now, interval / FASTER_FOR_SITE);
+        return new ClusterDetails(jobs, access, partners, slurm, reboot, formerJobs.byId());
+    }
+
+    private void askForSlurm(ClusterSnapshot snapshot, long now, long interval) {
+        SlurmIndex.askedNode(snapshot, jobs)
+                .ifPresentOrElse(
+                        node -> slurmQuestion.askIfDue(
+                                now,
+                                interval,
+                                0,
+                                () -> operator.jobs().slurm(node, ""),
+                                answer -> slurm = Optional.of(answer)
+                                        .filter(latest -> slurm.isEmpty()
+                                                || !latest.takenAt().equals(Instant.EPOCH))
+                                        .or(() -> slurm)),
+                        () -> slurm = slurm.filter(last -> last.takenAt().toEpochMilli() > now - SLURM_AGE_MILLIS));
     }
 
     private void askForJobs(ClusterSnapshot snapshot, long now, long interval) {
@@ -140,6 +178,9 @@ final class DetailsFetcher {
                         .forEach(move -> causes.merge(first, move.id() + 1, Long::sum)));
         Set<String> names = nodes.stream().map(NodeSnapshot::name).collect(Collectors.toSet());
         jobQuestions.keySet().retainAll(names);
+        jobs.entrySet().stream()
+                .filter(gone -> !names.contains(gone.getKey()))
+                .forEach(gone -> formerJobs.add(gone.getValue().jobs(), List.of()));
         jobs.keySet().retainAll(names);
         // The node that has waited longest is first, so that a limit of questions leaves no node out.
         nodes.stream()
@@ -152,19 +193,32 @@ final class DetailsFetcher {
                     if (entry.getValue().isOutdated(cause)) {
                         jobs.computeIfPresent(node, (_, answer) -> withoutYes(answer));
                     }
+                    if (openQuestions.get() >= MAX_OPEN_QUESTIONS) {
+                        return;
+                    }
                     entry.getValue()
                             .askIfDue(
                                     now,
-                                    cause == 0 ? SLOWER_WITHOUT_PROCESSES * interval : interval,
+                                    isBusy(node)
+                                            ? interval / FASTER_AFTER_CHANGE
+                                            : cause == 0 ? SLOWER_WITHOUT_PROCESSES * interval : interval,
                                     cause,
                                     () -> operator.jobs().ofNode(node),
-                                    answer -> jobs.put(node, answer));
+                                    answer -> Optional.ofNullable(jobs.put(node, answer))
+                                            .ifPresent(before -> formerJobs.add(before.jobs(), answer.jobs())));
                 });
+    }
+
+    /** Snapshots do not show the steps of a handover. */
+    private boolean isBusy(String node) {
+        HomeJobs known = jobs.get(node);
+        return known != null
+                && known.jobs().stream().anyMatch(job -> job.state().equals(JobEntry.MOVING));
     }
 
     /** An outdated answer must not say that the machine is safe to switch off. */
     private static HomeJobs withoutYes(HomeJobs answer) {
         return new HomeJobs(
-                answer.jobs(), answer.obstacles(), answer.switchOff().filter(known -> !known.safe()));
+                answer.jobs(), answer.obstacles(), answer.switchOff().filter(known -> !known.safe()), answer.traits());
     }
 }

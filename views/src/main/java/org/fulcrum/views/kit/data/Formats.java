@@ -1,6 +1,7 @@
 package org.fulcrum.views.kit.data;
 
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -11,16 +12,19 @@ import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.OffNode;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.unit.ByteSize;
 
 /** Formats numbers as text, always with their unit. The decimal separator is always a point. */
 public final class Formats {
     /** Text for an unknown number. */
     public static final String UNKNOWN = "n/a";
 
-    private static final String[] BYTE_UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
+    private static final int JOB_CHARACTERS = 48;
+    private static final int SHORT_JOB_CHARACTERS = 32;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ENGLISH);
     private static final DateTimeFormatter DATE = DateTimeFormatter.ISO_LOCAL_DATE;
     private static final DateTimeFormatter ZONE = DateTimeFormatter.ofPattern("z", Locale.ENGLISH);
@@ -30,32 +34,14 @@ public final class Formats {
 
     private Formats() {}
 
-    /**
-     * Formats a number of bytes with at most three digits and a binary unit, for example {@code 1.50 MiB}. A negative
-     * number means unknown.
-     */
+    /** Formats a number of bytes. A negative number means unknown. */
     public static String bytes(long bytes) {
-        if (bytes < 0) {
-            return UNKNOWN;
-        }
-        double value = bytes;
-        int unit = 0;
-        while (value >= 999.5 && unit < BYTE_UNITS.length - 1) {
-            value /= 1024;
-            unit++;
-        }
-        return unit == 0 ? bytes + " B" : digits(value) + " " + BYTE_UNITS[unit];
+        return bytes < 0 ? UNKNOWN : ByteSize.of(bytes);
     }
 
     /** Formats a part and its total, both in the unit of the total, for example {@code 5.10 of 15.6 GiB}. */
     public static String bytesOf(long part, long whole) {
-        String all = bytes(whole);
-        int space = all.indexOf(' ');
-        if (part < 0 || whole <= 0 || space < 0) {
-            return UNKNOWN;
-        }
-        double scale = whole / Math.max(Double.parseDouble(all.substring(0, space)), 1e-9);
-        return digits(part / scale) + " of " + all;
+        return part < 0 || whole <= 0 ? UNKNOWN : ByteSize.partOf(part, whole);
     }
 
     /** Formats a duration given in milliseconds. A negative duration means unknown. */
@@ -89,6 +75,34 @@ public final class Formats {
             return seconds + " s";
         }
         return seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
+    }
+
+    /** Formats a time of at least a minute, such as {@code 25 min}, {@code 3 h 5 min} or {@code 2 d 4 h}. */
+    public static String span(long millis) {
+        Duration time = Duration.ofMillis(millis);
+        if (time.toHours() == 0) {
+            return time.toMinutes() + " min";
+        }
+        return time.toDays() == 0
+                ? time.toHours() + " h " + time.toMinutesPart() + " min"
+                : time.toDays() + " d " + time.toHoursPart() + " h";
+    }
+
+    /** Returns the name of a job, or else its short command. */
+    public static String job(String name, String command) {
+        return name.isEmpty() ? program(command, JOB_CHARACTERS) : PlainText.of(name);
+    }
+
+    /** Returns the name of a job with its user, such as {@code job slurm/12 render (ann)}. */
+    public static String jobOf(String name, String user) {
+        return "job " + PlainText.shortened(name, SHORT_JOB_CHARACTERS) + " (" + PlainText.of(user) + ")";
+    }
+
+    /** Describes a node that is off, such as {@code off for maintenance since … by root@n1: new memory}. */
+    public static String off(OffNode node, ZoneId zone) {
+        return PlainText.of("off for maintenance since " + time(node.since(), zone)
+                + (node.orderedBy().isEmpty() ? "" : " by " + node.orderedBy())
+                + (node.reason().isEmpty() ? "" : ": " + node.reason()));
     }
 
     /** Formats a percentage. A negative value means unknown. */

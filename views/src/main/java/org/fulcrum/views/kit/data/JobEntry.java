@@ -20,8 +20,8 @@ import org.fulcrum.runtime.api.job.JobSnapshot;
  * @param total the whole job as one process on its home node, with the key of the first process
  */
 public record JobEntry(JobSnapshot job, List<ProcessSnapshot> processes, ProcessSnapshot total) {
-    private static final int NAME_CHARACTERS = 48;
-    private static final int SHORT_NAME_CHARACTERS = 24;
+    /** The state of a job that is being moved, stored or handed over. */
+    static final String MOVING = "moving";
 
     static JobEntry of(JobSnapshot job, ClusterSnapshot snapshot) {
         String home = job.image().isPresent() ? MoveCost.STORAGE : job.key().home();
@@ -90,23 +90,26 @@ public record JobEntry(JobSnapshot job, List<ProcessSnapshot> processes, Process
 
     /** Returns the name that the user has given, or else the short command. */
     public String name() {
-        return job.name().isEmpty() ? Formats.program(job.command(), NAME_CHARACTERS) : PlainText.of(job.name());
+        return Formats.job(job.name(), job.command());
     }
 
     /** Returns a short name for use in a sentence. */
     public String shortName() {
-        return "job " + PlainText.shortened(name(), SHORT_NAME_CHARACTERS);
+        return Formats.jobOf(name(), job.user());
     }
 
     public boolean hasEnded() {
         return job.end().isPresent();
     }
 
-    /**
-     * Returns whether the console shows the job instead of its processes. A job of one process looks like a program.
-     */
+    /** Returns whether the console shows the job instead of its processes, because the snapshot has some of them. */
     public boolean isGroup() {
-        return job.members().size() > 1 && !processes.isEmpty();
+        return !processes.isEmpty();
+    }
+
+    /** Returns whether the job's home is moving it, or is handing it over in Slurm. */
+    public boolean isMoving() {
+        return job.state().equals(MOVING);
     }
 
     /** Returns the number of processes that run on other nodes. */
@@ -118,6 +121,9 @@ public record JobEntry(JobSnapshot job, List<ProcessSnapshot> processes, Process
 
     /** Returns the state in a few words, such as {@code running} or {@code ended, status 0}. */
     public String state() {
+        if (job.waiting().isPresent()) {
+            return PlainText.of(job.waiting().get().text());
+        }
         return PlainText.of(job.state()
                 + job.end()
                         .map(JobSnapshot.End::text)

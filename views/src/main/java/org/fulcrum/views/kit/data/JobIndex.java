@@ -3,30 +3,40 @@ package org.fulcrum.views.kit.data;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 
 /** Finds the jobs of one snapshot. Immutable. */
 public final class JobIndex {
     private record Membership(JobEntry job, int rank) {}
 
+    private static final Pattern JOB_IN_TEXT = Pattern.compile("\\bjob (j-[a-z0-9]+)");
+
     private final Map<String, HomeJobs> reports;
+    private final Map<String, JobSnapshot> former;
+    private final List<JobEntry> stored;
+    private final boolean canStore;
     private final Map<String, JobEntry> byId = new LinkedHashMap<>();
     private final Map<ProcessKey, Membership> byProcess = new HashMap<>();
     private final Map<String, List<JobEntry>> groupsByHome = new HashMap<>();
 
-    JobIndex(ClusterSnapshot snapshot, Map<String, HomeJobs> reports, Predicate<String> isDown) {
-        this.reports = reports;
+    JobIndex(ClusterSnapshot snapshot, ClusterDetails details, Predicate<String> isDown) {
+        reports = details.jobs();
+        former = details.formerJobs();
         // Just after a move, the answer of the old home still lists the job, but the snapshot has none of its
         // processes.
         reports.forEach((home, report) -> report.jobs().stream()
@@ -42,6 +52,12 @@ public final class JobIndex {
                 groupsByHome.computeIfAbsent(job.home(), _ -> new ArrayList<>()).add(job);
             }
         }
+        stored = byId.values().stream()
+                .filter(JobEntry::isStored)
+                .sorted(Comparator.comparing(
+                        job -> job.job().image().orElseThrow().since()))
+                .toList();
+        canStore = reports.values().stream().anyMatch(report -> report.traits().canStore());
     }
 
     /** A report with processes is newer than a stored job, and that is newer than a report whose processes are gone. */
@@ -60,19 +76,50 @@ public final class JobIndex {
         return Optional.ofNullable(byId.get(id));
     }
 
+    /** Returns the name of a job with its user, also while the job is between two nodes. */
+    public Optional<String> shortName(String id) {
+        return job(id).map(JobEntry::job)
+                .or(() -> Optional.ofNullable(former.get(id)))
+                .map(job -> Formats.jobOf(Formats.job(job.name(), job.command()), job.user()));
+    }
+
+    /** Replaces the ids of jobs in a text of a node by their names. */
+    public String withNames(String text) {
+        return JOB_IN_TEXT
+                .matcher(text)
+                .replaceAll(
+                        job -> Matcher.quoteReplacement(shortName(job.group(1)).orElse(job.group())));
+    }
+
     /** Returns the job of a process. */
     public Optional<JobEntry> of(ProcessKey process) {
         return Optional.ofNullable(byProcess.get(process)).map(Membership::job);
     }
 
-    /** Returns the job of a process, if the job has several processes. */
+    /** Returns the job of a process, if the console shows that job instead of its processes. */
     public Optional<JobEntry> groupOf(ProcessKey process) {
         return of(process).filter(JobEntry::isGroup);
     }
 
-    /** Returns the jobs of a node that have several processes. */
+    /** Returns the jobs of a node that have processes. */
     public List<JobEntry> groupsAt(String home) {
         return groupsByHome.getOrDefault(home, List.of());
+    }
+
+    /** Returns the stored jobs, the oldest first. */
+    public List<JobEntry> stored() {
+        return stored;
+    }
+
+    /** Returns the traits of a node. */
+    public HomeJobs.Traits traits(String node) {
+        HomeJobs report = reports.get(node);
+        return report == null ? HomeJobs.Traits.NONE : report.traits();
+    }
+
+    /** Returns whether any node has a checkpoint directory. */
+    public boolean canStore() {
+        return canStore;
     }
 
     /** Returns the MPI rank of a process; -1 if it has none. */

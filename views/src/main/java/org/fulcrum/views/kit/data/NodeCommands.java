@@ -1,7 +1,15 @@
 package org.fulcrum.views.kit.data;
 
+import java.util.List;
+
 /** Commands in the menu of a node. */
 public interface NodeCommands {
+    /**
+     * Opens the pane that asks for the aim of a maintenance. Several nodes get a rolling reboot; no nodes show the
+     * latest one.
+     */
+    void maintain(List<String> nodes);
+
     /** Opens the pane that explains what cordoning a node means, and asks for a reason. */
     void cordon(String node);
 

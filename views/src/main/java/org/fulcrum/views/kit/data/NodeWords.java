@@ -15,7 +15,7 @@ public final class NodeWords {
 
     private NodeWords() {}
 
-    /** Returns a text that is safe to show, with the binary units of the console. */
+    /** Returns a text that is safe to show. Converts the decimal sizes in texts of release 0.2. */
     public static String of(String text) {
         return SIZE.matcher(PlainText.of(text))
                 .replaceAll(size -> Formats.bytes(Math.round(

@@ -152,6 +152,16 @@ public record ProgramEntry(
                 : Formats.program(command, COMMAND_CHARACTERS);
     }
 
+    /** Returns {@link #name}, after the name of the program's job if that says more. */
+    public String nameIn(SnapshotIndex cluster) {
+        String own = name();
+        return cluster.jobNameOf(key)
+                        .filter(ofJob -> job.isEmpty() && !own.startsWith(ofJob.replace("…", "")))
+                        .map(ofJob -> ofJob + ": ")
+                        .orElse("")
+                + own;
+    }
+
     /** Returns the state in one or two words. */
     public String state() {
         if (job.isPresent()

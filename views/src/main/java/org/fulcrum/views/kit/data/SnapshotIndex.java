@@ -7,15 +7,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.CpuSnapshot;
+import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.OffNode;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.runtime.api.job.JobName;
+import org.fulcrum.runtime.api.reboot.RebootProgress;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 
 /**
  * A snapshot with its programs grouped by node. {@link SnapshotFeed} builds the index before it reaches the JavaFX
@@ -35,6 +42,10 @@ public final class SnapshotIndex {
 
     private final ClusterDetails details;
     private final JobIndex jobs;
+    private final SlurmIndex slurm;
+    private final Map<String, OffNode> off = new HashMap<>();
+    private final Map<String, RebootStage> rebootStages = new HashMap<>();
+    private final Map<ProcessKey, JobName> jobsOfLosses = new HashMap<>();
 
     /** Builds the index of a snapshot without details. */
     public SnapshotIndex(ClusterSnapshot snapshot) {
@@ -53,7 +64,15 @@ public final class SnapshotIndex {
         for (NodeLoss loss : snapshot.losses()) {
             losses.put(loss.node(), loss);
             loss.programs().forEach(program -> lostWith.put(program.key(), loss.node()));
+            Stream.concat(loss.programs().stream(), loss.unreachable().stream())
+                    .forEach(program -> program.job()
+                            .filter(job -> !job.id().isEmpty())
+                            .ifPresent(job -> jobsOfLosses.put(program.key(), job)));
         }
+        snapshot.off().forEach(node -> off.put(node.node(), node));
+        details.reboot().nodes().stream()
+                .filter(node -> details.reboot().isRunning() && !node.stage().isFinal())
+                .forEach(node -> rebootStages.put(node.name(), node.stage()));
         unreachableWith = snapshot.unreachablePrograms();
         int away = 0;
         for (ProcessSnapshot program : snapshot.processes()) {
@@ -68,7 +87,8 @@ public final class SnapshotIndex {
             }
         }
         awayCount = away;
-        jobs = new JobIndex(snapshot, details.jobs(), this::isDown);
+        jobs = new JobIndex(snapshot, details, this::isDown);
+        slurm = new SlurmIndex(details.slurm(), jobs);
         runningCount = programsByNode.values().stream().mapToInt(List::size).sum();
         programsByNode.replaceAll((node, programs) -> List.copyOf(programs));
         awayByHome.replaceAll((node, programs) -> List.copyOf(programs));
@@ -182,6 +202,83 @@ public final class SnapshotIndex {
 
     public JobIndex jobs() {
         return jobs;
+    }
+
+    public SlurmIndex slurm() {
+        return slurm;
+    }
+
+    /** Returns the node that answers questions about Slurm. */
+    public Optional<String> slurmNode() {
+        return SlurmIndex.askedNode(snapshot, details.jobs());
+    }
+
+    /** Returns the latest rolling reboot. */
+    public RebootProgress reboot() {
+        return details.reboot();
+    }
+
+    /** Returns the stage of a node that the present rolling reboot has not finished. */
+    public Optional<RebootStage> rebootStage(String node) {
+        return Optional.ofNullable(rebootStages.get(node));
+    }
+
+    /** Returns a node that is off for maintenance. */
+    public Optional<OffNode> off(String node) {
+        return Optional.ofNullable(off.get(node));
+    }
+
+    /**
+     * Returns {@link #nodes} with the nodes that are off or were forgotten after their death. These have no figures.
+     */
+    public List<NodeSnapshot> allNodes() {
+        Map<String, String> siteByAbsent = new HashMap<>();
+        losses.values().forEach(loss -> siteByAbsent.put(loss.node(), loss.site()));
+        off.values().forEach(node -> siteByAbsent.put(node.node(), node.site()));
+        siteByAbsent.keySet().removeIf(nodesByName::containsKey);
+        List<NodeSnapshot> all = new ArrayList<>(nodes);
+        siteByAbsent.forEach((name, site) -> {
+            NodeSnapshot absent = withoutFigures(name, site);
+            all.add(
+                    -Collections.binarySearch(all, absent, Comparator.comparing(NodeSnapshot::name, NameOrder.INSTANCE))
+                            - 1,
+                    absent);
+        });
+        return all;
+    }
+
+    private static NodeSnapshot withoutFigures(String name, String site) {
+        return new NodeSnapshot(
+                name,
+                "",
+                false,
+                false,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                -1,
+                -1,
+                -1,
+                -1,
+                0,
+                0,
+                CpuSnapshot.NONE,
+                NodeAvailability.OPEN,
+                site,
+                "",
+                Optional.empty(),
+                Freshness.SILENT_MILLIS);
+    }
+
+    /** Returns the name of the job of a living, unreachable or lost process. */
+    public Optional<String> jobNameOf(ProcessKey process) {
+        return Optional.ofNullable(jobsOfLosses.get(process))
+                .map(job -> Formats.job(job.name(), job.command()))
+                .or(() -> jobs.of(process).map(JobEntry::name));
     }
 
     /** Returns the name and the role of the console's user. */

@@ -12,7 +12,7 @@ public final class SwitchOff {
 
     private SwitchOff() {}
 
-    /** Returns true only if the node has answered yes, and its news are fresh. */
+    /** Returns true only if the node has answered yes and its news are fresh, or if it is off already. */
     public static boolean isSafe(SnapshotIndex cluster, String node) {
         return objection(cluster, node).isEmpty();
     }
@@ -26,6 +26,9 @@ public final class SwitchOff {
         if (cluster.isDown(name)) {
             // Only the network may have failed, so programs may still run on the machine.
             return Optional.of("unknown, the node does not answer");
+        }
+        if (cluster.off(name).isPresent()) {
+            return Optional.empty();
         }
         NodeSnapshot node = cluster.node(name).orElse(null);
         if (node == null) {

@@ -1,6 +1,9 @@
 package org.fulcrum.views.map.cards;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import javafx.geometry.Bounds;
 import org.fulcrum.views.kit.table.ListSync;
@@ -9,16 +12,16 @@ import org.fulcrum.views.map.model.Zoom;
 
 /**
  * The nodes of one lane as cards. In a small cluster all cards exist, and each row is as high as its cards need. In a
- * large cluster only the cards near the visible rows exist, and each card has room for all its chips.
+ * large cluster only the cards near the visible rows exist. No height changes while the user points at the map.
  */
 public final class CardGrid extends NodeGrid {
-    private static final double GAP = 12;
-
     /** Cards also exist this far outside of the visible rows, so that the arrow keys reach them. In pixels. */
     private static final double MARGIN = 40;
 
     private final MapModel model;
     private final CardPool pool;
+    private final Map<String, Double> heights = new HashMap<>();
+    private Optional<CardLayout> layout = Optional.empty();
 
     public CardGrid(MapModel model, CardPool pool) {
         this.model = model;
@@ -30,18 +33,25 @@ public final class CardGrid extends NodeGrid {
     }
 
     @Override
-    void show(List<MapModel.Card> latest, double width, int maxColumns) {
-        int columns = Math.min(columnsFor(width, NodeCard.MIN_WIDTH, GAP), Math.max(2, maxColumns));
+    void show(List<MapModel.Card> latest, double width, CardLayout wanted) {
+        if (!model.isHeld() || !layout.equals(Optional.of(wanted))) {
+            heights.clear();
+        }
+        layout = Optional.of(wanted);
         arrange(
                 latest,
                 width,
-                columns,
-                GAP,
-                card -> NodeCard.heightFor(
-                        card,
-                        model.hasFixedCards()
-                                ? model.maxChips()
-                                : pool.control(card).slots().slots().size()));
+                wanted.columns(),
+                CardLayout.GAP,
+                card -> heights.computeIfAbsent(
+                        card.name(),
+                        _ -> NodeCard.heightFor(
+                                card,
+                                model.hasFixedCards()
+                                        ? wanted.chipRows()
+                                        : Math.max(
+                                                wanted.chipRows(),
+                                                pool.control(card).wantedRows(wanted.chipColumns())))));
     }
 
     @Override
@@ -53,8 +63,7 @@ public final class CardGrid extends NodeGrid {
     private NodeCard place(int index) {
         NodeCard card = pool.control(cards().get(index));
         Bounds cell = cell(index);
-        card.setMinSize(cell.getWidth(), cell.getHeight());
-        card.setMaxSize(cell.getWidth(), cell.getHeight());
+        card.setCell(cell.getWidth(), cell.getHeight(), layout.orElseThrow().chipColumns());
         card.relocate(cell.getMinX(), cell.getMinY());
         return card;
     }

@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javafx.scene.Node;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.JobIndex;
 import org.fulcrum.views.kit.data.SnapshotIndex;
@@ -34,7 +35,7 @@ public final class CardPool {
     private final Map<JobKey, JobChip> jobChips = new HashMap<>();
     private final Set<String> current = new HashSet<>();
     private final Set<ProcessKey> looseChips = new HashSet<>();
-    private Optional<NodeCard> underPointer = Optional.empty();
+    private int maxChips = CardLayout.MAX_CHIP_ROWS;
 
     private long sinceSnapshotMillis;
 
@@ -50,11 +51,11 @@ public final class CardPool {
     }
 
     /** Marks all cards as outdated, because the model has changed. */
-    public void beginUpdate(long since) {
+    public void beginUpdate(long since, int chipsPerCard) {
         sinceSnapshotMillis = since;
         current.clear();
         looseChips.clear();
-        underPointer = cards.values().stream().filter(Node::isHover).findFirst();
+        maxChips = chipsPerCard;
     }
 
     /** Returns the up-to-date control for a card. */
@@ -66,15 +67,31 @@ public final class CardPool {
             control.show(card, cluster, !model.showsPast());
             List<ProcessSnapshot> subjects = subjects(card, cluster.jobs());
             boolean showsMemory = Trouble.lacksMemory(card.node());
-            control.slots().limit(model.maxChips(), showsMemory);
+            control.slots()
+                    .limit(
+                            model.isHeld() && !isNew && !model.hasFixedCards() ? control.capacity() : maxChips,
+                            showsMemory);
             control.slots()
                     .update(
                             subjects,
                             model::isOfInterest,
-                            isNew ? ChipSlots.Freedom.ANY : freedom(control),
+                            isNew ? ChipSlots.Freedom.ANY : freedom(),
                             cluster.snapshot().takenAt().toEpochMilli());
-            control.showChips(subject -> chip(subject, cluster.jobs(), showsMemory), subjects.size());
-            control.showRefusing(model.refusesDrag(card.node()));
+            List<SlurmOverview.Job> unmanaged =
+                    card.slurm().isPresent() ? cluster.slurm().unmanagedOn(card.name()) : List.of();
+            // In a large cluster, the overview lists only some jobs of each node.
+            int all = Math.max(
+                    subjects.size() + unmanaged.size(),
+                    card.slurm()
+                            .filter(slurm -> slurm.jobs().size() < slurm.jobCount())
+                            .map(SlurmOverview.Node::jobCount)
+                            .orElse(0));
+            control.showChips(
+                    subject -> chip(subject, cluster.jobs(), showsMemory),
+                    unmanaged,
+                    all,
+                    cluster.snapshot().takenAt());
+            control.showMarks(model.nodes().contains(card.name()), model.refusesDrag(card.node()));
             control.highlight(model.drag()
                     .filter(drag -> drag.over().equals(Optional.of(card.name())))
                     .flatMap(MapModel.Drag::preflight));
@@ -87,10 +104,17 @@ public final class CardPool {
     private static List<ProcessSnapshot> subjects(MapModel.Card card, JobIndex jobs) {
         List<ProcessSnapshot> subjects = new ArrayList<>();
         jobs.groupsAt(card.name()).forEach(job -> subjects.add(job.total()));
+        Set<String> usersWithJobs = subjects.stream().map(ProcessSnapshot::user).collect(Collectors.toSet());
         card.processes().stream()
                 .filter(process -> jobOf(process, jobs).isEmpty())
+                .filter(process -> !(isNewAtHome(process) && usersWithJobs.contains(process.user())))
                 .forEach(subjects::add);
         return subjects;
+    }
+
+    /** Scripts start processes all the time. The answer of their node does not list them yet. */
+    private static boolean isNewAtHome(ProcessSnapshot process) {
+        return process.node().equals(process.key().home()) && process.aliveMillis() < ChipSlots.MIN_AGE_MILLIS;
     }
 
     private static Optional<JobEntry> jobOf(ProcessSnapshot subject, JobIndex jobs) {
@@ -107,19 +131,10 @@ public final class CardPool {
         return chip;
     }
 
-    private ChipSlots.Freedom freedom(NodeCard card) {
-        if (model.drag().isPresent()) {
-            return ChipSlots.Freedom.FROZEN;
-        }
-        return underPointer
-                .map(pointed -> top(card) < top(pointed)
-                        ? ChipSlots.Freedom.SAME_HEIGHT
-                        : card.equals(pointed) ? ChipSlots.Freedom.GROW : ChipSlots.Freedom.ANY)
-                .orElse(ChipSlots.Freedom.ANY);
-    }
-
-    private static double top(NodeCard card) {
-        return card.localToScene(0, 0).getY();
+    private ChipSlots.Freedom freedom() {
+        return model.drag().isPresent()
+                ? ChipSlots.Freedom.FROZEN
+                : model.isHeld() ? ChipSlots.Freedom.HELD : ChipSlots.Freedom.ANY;
     }
 
     /** Returns the up-to-date chip of a program that is on no card. */

@@ -16,10 +16,12 @@ import javafx.scene.layout.Priority;
 import javafx.scene.layout.StackPane;
 import javafx.util.Duration;
 import org.fulcrum.runtime.api.Activity;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.MoveProgress;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.model.ProcessText;
@@ -38,6 +40,8 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
     private static final PseudoClass LIFTED = PseudoClass.getPseudoClass("lifted");
     private static final Duration TOOLTIP_DELAY = Duration.millis(500);
     private static final double FIGURE_WIDTH = 42;
+    private static final double MIN_TITLE_WIDTH = 90;
+    private static final int REASON_CHARACTERS = 32;
 
     private final Label title = Controls.label("chip-command");
     private final FontIcon obstacleIcon = new FontIcon(Feather.ANCHOR);
@@ -57,10 +61,35 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
      * @param mayCancel whether the role of the user permits to cancel a move
      * @param showsMemory whether the node lacks memory, so that the size matters more than the processor time
      * @param obstacle why the subject cannot move; may be empty
+     * @param progress the step of the move in a few words
      */
     public record State(
-            Optional<Activity> move, boolean isMoving, boolean mayCancel, boolean showsMemory, String obstacle) {
-        /** Returns the state of a process, or of the total of a job. */
+            Optional<Activity> move,
+            boolean isMoving,
+            boolean mayCancel,
+            boolean showsMemory,
+            String obstacle,
+            String progress) {
+        /** Returns the state of a job. */
+        static State of(MapModel model, JobEntry job, boolean showsMemory) {
+            Optional<Activity> move = model.move(job).filter(_ -> !model.showsPast());
+            String progress = job.job()
+                    .waiting()
+                    .map(wait ->
+                            "waits for Slurm: " + PlainText.shortened(PlainText.of(wait.reason()), REASON_CHARACTERS))
+                    .filter(_ -> move.isEmpty())
+                    .orElse(move.isEmpty() && job.isMoving() ? "moving" : ProcessText.progressText(move));
+            return new State(
+                    move,
+                    !model.showsPast() && model.isMoving(job),
+                    model.access().refusalForProgramsOf(job.job().user()).isEmpty()
+                            && (!job.isStored() || move.isPresent()),
+                    showsMemory,
+                    job.isStored() ? "" : job.job().obstacle(),
+                    progress);
+        }
+
+        /** Returns the state of a process. */
         public static State of(MapModel model, ProcessSnapshot program, boolean showsMemory, String obstacle) {
             boolean live = !model.showsPast();
             return new State(
@@ -68,7 +97,8 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
                     live && model.isMoving(program.key()),
                     model.access().refusalForProgramsOf(program.user()).isEmpty(),
                     showsMemory,
-                    obstacle);
+                    obstacle,
+                    ProcessText.progressText(model.move(program.key())));
         }
     }
 
@@ -84,7 +114,9 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
         title.setMaxWidth(Double.MAX_VALUE);
         HBox.setHgrow(title, Priority.ALWAYS);
         obstacleIcon.getStyleClass().add("obstacle-icon");
-        note.setMinWidth(USE_PREF_SIZE);
+        // The title takes what the note leaves, but a long note cannot push the name out.
+        title.setMinWidth(MIN_TITLE_WIDTH);
+        title.setPrefWidth(MIN_TITLE_WIDTH);
         figure.setAlignment(Pos.CENTER_RIGHT);
         Controls.collapseWhenHidden(obstacleIcon, figure);
         row.getStyleClass().add("chip-row");
@@ -105,12 +137,12 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
     }
 
     /** Shows the latest information. To save work, {@code facts} is called only while the tooltip is visible. */
-    final void show(String name, String restingNote, ProcessSnapshot figures, State state, Supplier<String> facts) {
+    final void show(
+            String name, String restingNote, double cpuPercent, long bytes, State state, Supplier<String> facts) {
         title.setText(name);
-        note.setText(state.isMoving() ? ProcessText.progressText(state.move()) : restingNote);
-        figure.setText(
-                state.showsMemory() ? Formats.bytes(figures.residentBytes()) : Formats.percent(figures.cpuPercent()));
-        figure.setMinWidth(state.showsMemory() || figures.cpuPercent() >= 1000 ? USE_PREF_SIZE : FIGURE_WIDTH);
+        note.setText(state.isMoving() ? state.progress() : restingNote);
+        figure.setText(state.showsMemory() ? Formats.bytes(bytes) : Formats.percent(cpuPercent));
+        figure.setMinWidth(state.showsMemory() || cpuPercent >= 1000 ? USE_PREF_SIZE : FIGURE_WIDTH);
         figure.setVisible(!state.isMoving());
         obstacleIcon.setVisible(!state.obstacle().isEmpty() && !state.isMoving());
         showCancel(state.isMoving() && state.mayCancel());
@@ -123,6 +155,12 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
         if (tooltip.isShowing()) {
             tooltip.setText(details.get());
         }
+    }
+
+    /** Replaces the title, and leaves out the figure if the note needs the room. */
+    final void fit(String name, boolean hidesFigure) {
+        title.setText(name);
+        figure.setVisible(!hidesFigure && !progress.isVisible());
     }
 
     private void showCancel(boolean isWanted) {

@@ -15,9 +15,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
  * The places for chips on one card. A chip keeps its place, and the place of a program that has left stays empty. The
  * card closes such gaps after {@value #QUIET_MILLIS} ms without a change. Does not use JavaFX.
  */
-public final class ChipSlots {
-    /** Max number of chips on a card. */
-    public static final int MAX = 8;
+final class ChipSlots {
 
     /** Age from which a program gets a chip, in milliseconds. Most children of scripts end earlier. */
     static final long MIN_AGE_MILLIS = 5_000;
@@ -29,10 +27,8 @@ public final class ChipSlots {
     enum Freedom {
         /** Nothing: a drag is in progress. */
         FROZEN,
-        /** Chips may come and go, but the height stays: the pointer is on a card below. */
-        SAME_HEIGHT,
-        /** The card may also grow: the pointer is on this card. */
-        GROW,
+        /** Chips may come and go, but none changes its place: the pointer is on the map. */
+        HELD,
         /** Gaps may also be closed. */
         ANY
     }
@@ -45,7 +41,7 @@ public final class ChipSlots {
 
     private final List<Optional<ProcessSnapshot>> slots = new ArrayList<>();
     private long changedAtMillis;
-    private int max = MAX;
+    private int max = CardLayout.MAX_CHIP_ROWS;
     private boolean largestFirst;
 
     /** Sets the max number of chips. With {@code byMemory}, the largest programs get the free places. */
@@ -58,7 +54,7 @@ public final class ChipSlots {
     }
 
     /** Returns the places from top to bottom; an empty value is a gap. */
-    public List<Optional<ProcessSnapshot>> slots() {
+    List<Optional<ProcessSnapshot>> slots() {
         return Collections.unmodifiableList(slots);
     }
 
@@ -87,7 +83,7 @@ public final class ChipSlots {
                 .sorted(largestFirst ? BY_MEMORY : BY_INTEREST)
                 .toList()) {
             boolean needed = wanted.test(program.key());
-            if ((needed || isSettled(program)) && (place(program, freedom) || (needed && displace(program, wanted)))) {
+            if ((needed || isSettled(program)) && (place(program) || (needed && displace(program, wanted)))) {
                 changedAtMillis = nowMillis;
             }
         }
@@ -102,15 +98,13 @@ public final class ChipSlots {
         return program.aliveMillis() >= MIN_AGE_MILLIS || program.aliveMillis() < 0 || program.moves() > 0;
     }
 
-    private boolean place(ProcessSnapshot program, Freedom freedom) {
+    private boolean place(ProcessSnapshot program) {
         int gap = slots.indexOf(Optional.<ProcessSnapshot>empty());
         if (gap >= 0) {
             slots.set(gap, Optional.of(program));
             return true;
         }
-        // A card without chips already has the height of one chip.
-        boolean mayGrow = freedom != Freedom.SAME_HEIGHT || slots.isEmpty();
-        return mayGrow && slots.size() < max && slots.add(Optional.of(program));
+        return slots.size() < max && slots.add(Optional.of(program));
     }
 
     private boolean displace(ProcessSnapshot program, Predicate<ProcessKey> wanted) {

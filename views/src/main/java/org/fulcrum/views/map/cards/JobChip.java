@@ -1,64 +1,106 @@
 package org.fulcrum.views.map.cards;
 
+import java.util.Optional;
+import javafx.scene.Node;
 import javafx.scene.control.Label;
 import org.fulcrum.runtime.api.NodeAvailability.State;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.data.JobEntry;
+import org.fulcrum.views.kit.data.SlurmText;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.map.model.MapModel;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
-/** Chip of a job with several processes, on the card of its home. Shows its name, user and number of processes. */
+/** Chip of a job, on the card of its home or on the shelf. Shows its name, user and number of processes. */
 public final class JobChip extends Chip {
+    /** Below this width, a chip with a remaining time shows only the id, the name and the note. */
+    private static final double NARROW_WIDTH = 400;
+
     private final String jobId;
     private final FontIcon chevron = new FontIcon(Feather.CHEVRON_RIGHT);
-    private final Label count = new Label("", new FontIcon(Feather.LAYERS));
+    private final Label count = new Label();
+    private String name = "";
+    private boolean hasTime;
 
     /** Creates an empty chip. */
     public JobChip(JobKey job, HomePalette palette) {
+        boolean isStored = job.pid() == 0;
+        String colour = isStored ? "stored" : palette.styleClass(job.home());
         jobId = job.id();
-        setId("job-" + job.id());
+        setId((isStored ? "stored-" : "job-") + job.id());
         getStyleClass().add("job-chip");
-        setAccessibleHelp("Enter opens the job, M gives it a new home, I shows its page");
-        count.getStyleClass().addAll("home-badge", palette.styleClass(job.home()));
+        setAccessibleHelp(
+                isStored
+                        ? "Enter resumes the job, M chooses its node, I shows its page"
+                        : "Enter opens the job, M gives it a new home, S stores it, I shows its page");
+        count.setGraphic(new FontIcon(isStored ? Feather.ARCHIVE : Feather.LAYERS));
+        count.getStyleClass().addAll("home-badge", colour);
         count.setMinWidth(USE_PREF_SIZE);
-        layOut(palette.styleClass(job.home()), count, chevron);
+        layOut(colour, isStored ? new Node[] {count} : new Node[] {count, chevron});
+        Controls.collapseWhenHidden(chevron);
+        widthProperty().subscribe(this::fitToWidth);
     }
 
-    void show(JobEntry job, MapModel model, boolean showsMemory) {
+    private void fitToWidth() {
+        boolean isNarrow = getWidth() < NARROW_WIDTH;
+        chevron.setVisible(!(isNarrow && hasTime));
+        fit(isNarrow ? name.replaceFirst("^slurm/", "#") : name, isNarrow && hasTime);
+    }
+
+    /** Shows the latest information about the job. */
+    public void show(JobEntry job, MapModel model, boolean showsMemory) {
+        SnapshotIndex cluster = model.shown().orElseThrow();
         boolean isOpen = model.openJob().filter(open -> open.id().equals(jobId)).isPresent();
-        String away = job.awayCount() == 0 ? "" : ", " + job.awayCount() + " away";
-        String processes = Formats.quantity(job.job().members().size(), "process", "processes") + away;
         String user = PlainText.of(job.job().user());
-        State state = State.of(model, job.total(), showsMemory, job.job().obstacle());
-        count.setText(Formats.count(job.job().members().size()));
+        String away = job.awayCount() == 0 ? "" : ", " + job.awayCount() + " away";
+        String time = cluster.slurm()
+                .endOf(job)
+                .map(end -> ", "
+                        + SlurmText.remaining(
+                                Optional.of(end), cluster.snapshot().takenAt()))
+                .orElse("");
+        String place = job.isStored()
+                ? "stored"
+                : Formats.quantity(job.job().members().size(), "process", "processes") + away + ", home " + job.home();
+        String wait =
+                job.job().waiting().map(known -> PlainText.of(known.text())).orElse("");
+        long bytes = job.job()
+                .image()
+                .map(JobSnapshot.Image::bytes)
+                .orElse(job.total().residentBytes());
+        State state = State.of(model, job, showsMemory || job.isStored());
+        count.setText(job.isStored() ? "" : Formats.count(job.job().members().size()));
         chevron.setIconCode(isOpen ? Feather.CHEVRON_DOWN : Feather.CHEVRON_RIGHT);
         show(
                 job.name(),
-                user + away,
-                job.total(),
+                wait.isEmpty() ? user + (time.isEmpty() ? away : time) : "waits for room",
+                job.total().cpuPercent(),
+                bytes,
                 state,
                 () -> String.join(
                         "\n",
-                        "job: " + jobId + " of " + user,
+                        "job " + job.name() + " of " + user + ", " + jobId,
                         "command: " + PlainText.of(job.job().command()),
-                        processes + ", " + Formats.bytes(job.total().residentBytes()),
-                        "Click to see its processes. Drag it to give it a new home."));
+                        place + ", " + Formats.bytes(bytes) + time + (wait.isEmpty() ? "" : "\n" + wait),
+                        job.isStored()
+                                ? "Drag it onto a node to resume it."
+                                : "Click to see its processes. Drag it to give it a new home."));
+        name = job.name();
+        hasTime = !time.isEmpty();
+        fitToWidth();
         pseudoClassStateChanged(SELECTED, isOpen);
         showDragged(model.drag()
                 .flatMap(MapModel.Drag::job)
                 .filter(dragged -> dragged.id().equals(jobId))
                 .isPresent());
-        setAccessibleText("job %s of %s, %s, home %s%s"
-                .formatted(
-                        job.name(),
-                        user,
-                        processes,
-                        job.home(),
-                        state.obstacle().isEmpty() ? "" : ", cannot move"));
+        setAccessibleText("job " + job.name() + " of " + user + ", " + place + time
+                + (wait.isEmpty() ? "" : ", " + wait) + (state.obstacle().isEmpty() ? "" : ", cannot move"));
     }
 
     /** Returns the id of the job. */

@@ -6,6 +6,7 @@ import javafx.geometry.VPos;
 import javafx.scene.AccessibleRole;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
+import javafx.scene.control.Tooltip;
 import javafx.scene.layout.FlowPane;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.VBox;
@@ -26,6 +27,7 @@ import org.kordamp.ikonli.javafx.FontIcon;
 public final class LaneHeader extends VBox {
     private static final PseudoClass OWN = PseudoClass.getPseudoClass("own");
     private static final double BAR_WIDTH = 120;
+    private static final double TITLE_HEIGHT = 24;
 
     private final String site;
     private final FontIcon icon = new FontIcon(Feather.GLOBE);
@@ -40,6 +42,8 @@ public final class LaneHeader extends VBox {
     private final Label memoryFigure = Controls.label("figure");
     private final HBox loadBox = labelledBar("Load", load, loadFigure);
     private final HBox memoryBox = labelledBar("Memory", memory, memoryFigure);
+    private final FlowPane figures;
+    private final Tooltip summary = Controls.tooltip("");
     private final SiteFlow flow;
     private final Label conflict = new Label("", new FontIcon(Feather.ALERT_TRIANGLE));
     private long ageMillis;
@@ -55,7 +59,10 @@ public final class LaneHeader extends VBox {
         conflict.getStyleClass().add("lane-conflict");
         conflict.setWrapText(true);
         Controls.collapseWhenHidden(conflict);
-        getChildren().addAll(title(), figures(), conflict);
+        figures = figures();
+        Controls.collapseWhenHidden(figures);
+        Tooltip.install(this, summary);
+        getChildren().addAll(title(), figures, conflict);
     }
 
     /** Returns the ID of the header of a site's lane, for stylesheets and tests. */
@@ -72,15 +79,17 @@ public final class LaneHeader extends VBox {
         Controls.collapseWhenHidden(menuButton, age);
         HBox title = new HBox(10, icon, name, priority, badge, flow, Controls.space(), age, menuButton);
         title.setAlignment(Pos.CENTER_LEFT);
+        title.setMinHeight(TITLE_HEIGHT);
+        title.setPrefHeight(TITLE_HEIGHT);
         return title;
     }
 
     /** Creates the row of figures, which continues on the next line if the window is narrow. */
     private FlowPane figures() {
-        FlowPane figures = new FlowPane(26, 4, nodes, loadBox, memoryBox);
-        figures.setRowValignment(VPos.CENTER);
+        FlowPane row = new FlowPane(26, 4, nodes, loadBox, memoryBox);
+        row.setRowValignment(VPos.CENTER);
         Controls.collapseWhenHidden(nodes, loadBox, memoryBox, flow);
-        return figures;
+        return row;
     }
 
     private static HBox labelledBar(String name, LoadBar bar, Label figure) {
@@ -90,8 +99,10 @@ public final class LaneHeader extends VBox {
         return box;
     }
 
-    /** Shows the latest information about the site. */
-    void show(SiteSnapshot latest, MapModel.Lane lane) {
+    /** Shows the latest information about the site. A short header has its figures only in the tooltip. */
+    void show(SiteSnapshot latest, MapModel.Lane lane, boolean isShort) {
+        figures.setVisible(!isShort);
+        summary.setText(LaneText.accessible(latest));
         icon.setIconCode(latest.local() ? Feather.HOME : Feather.GLOBE);
         priority.setText(LaneText.priority(latest));
         badge.show(latest);

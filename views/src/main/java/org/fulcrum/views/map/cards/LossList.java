@@ -1,6 +1,7 @@
 package org.fulcrum.views.map.cards;
 
 import java.time.ZoneId;
+import java.util.List;
 import java.util.stream.Stream;
 import javafx.css.PseudoClass;
 import javafx.geometry.Pos;
@@ -9,7 +10,6 @@ import javafx.scene.control.Label;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.NodeLoss;
-import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.OutageText;
@@ -22,7 +22,7 @@ final class LossList extends VBox {
     private static final PseudoClass NOT_RESPONDING = PseudoClass.getPseudoClass("not-responding");
     private static final double HEAD_HEIGHT = 34;
     private static final double LINE_HEIGHT = 20;
-    private static final int COMMAND_CHARACTERS = 48;
+    private static final int MAX_LINES = 8;
 
     private final ZoneId zone;
     private final Label count = Controls.label("loss-count");
@@ -49,9 +49,9 @@ final class LossList extends VBox {
                 + LINE_HEIGHT
                         * (1
                                 + Math.min(
-                                        loss.programs().size()
-                                                + loss.unreachable().size(),
-                                        ChipSlots.MAX + 1));
+                                        OutageText.lost(loss).size()
+                                                + OutageText.unreachable(loss).size(),
+                                        MAX_LINES + 1));
     }
 
     void show(NodeLoss loss, boolean canDismiss) {
@@ -67,20 +67,18 @@ final class LossList extends VBox {
                 NOT_RESPONDING, loss.programs().isEmpty() && (loss.silent() || !programs.isEmpty()));
         since.setText((!loss.back() ? "Last news " : loss.silent() ? "Cut off " : "Died ")
                 + Formats.time(loss.since(), zone));
+        List<OutageText.Unit> lost = OutageText.lost(loss);
         lines.getChildren()
                 .setAll(Controls.lines(
-                        Stream.concat(loss.programs().stream(), loss.unreachable().stream())
+                        Stream.concat(lost.stream(), OutageText.unreachable(loss).stream())
                                 .toList(),
-                        ChipSlots.MAX,
-                        program -> program(program, loss.programs().contains(program)),
+                        MAX_LINES,
+                        unit -> line(unit, lost.contains(unit)),
                         more -> line("caption", "and " + more + " more")));
     }
 
-    private static Label program(NodeLoss.Program program, boolean lost) {
-        String owner = program.user().isEmpty() ? "" : "  " + PlainText.of(program.user());
-        Label label = line(
-                lost ? "lost-program" : "unreachable-program",
-                program.key() + owner + "  " + Formats.shortCommand(program.command(), COMMAND_CHARACTERS));
+    private static Label line(OutageText.Unit unit, boolean lost) {
+        Label label = line(lost ? "lost-program" : "unreachable-program", unit.line());
         label.setGraphic(new FontIcon(lost ? Feather.X_OCTAGON : Feather.WIFI_OFF));
         return label;
     }

@@ -28,9 +28,9 @@ public abstract class NodeGrid extends Pane {
      * Arranges the cells.
      *
      * @param width width of the grid
-     * @param maxColumns number of columns that the largest lane can fill
+     * @param layout the sizes of cards
      */
-    abstract void show(List<MapModel.Card> latest, double width, int maxColumns);
+    abstract void show(List<MapModel.Card> latest, double width, CardLayout layout);
 
     /** Draws the cells between two heights. */
     public abstract void showRange(double top, double bottom);

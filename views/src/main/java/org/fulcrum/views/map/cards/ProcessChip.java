@@ -45,7 +45,8 @@ public final class ProcessChip extends Chip {
         show(
                 (rank < 0 ? "" : "rank " + rank + "  ") + ProcessText.command(process),
                 Integer.toString(key.pid()),
-                process,
+                process.cpuPercent(),
+                process.residentBytes(),
                 state,
                 () -> ProcessText.tooltip(process));
         pseudoClassStateChanged(AWAY, process.residency() == Residency.AWAY);

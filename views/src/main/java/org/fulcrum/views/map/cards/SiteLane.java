@@ -16,9 +16,6 @@ import org.fulcrum.views.map.model.Zoom;
 public final class SiteLane extends VBox {
     private static final PseudoClass DETACHED = PseudoClass.getPseudoClass("detached");
 
-    /** Padding and border of a lane with a header, left and right together, in pixels. */
-    private static final double FRAME_WIDTH = 18;
-
     private final Optional<LaneHeader> header;
     private final CardGrid cardGrid;
     private final TileGrid tileGrid;
@@ -26,7 +23,7 @@ public final class SiteLane extends VBox {
     private NodeGrid grid;
 
     public SiteLane(Optional<LaneHeader> header, CardGrid cardGrid, TileGrid tileGrid) {
-        super(6);
+        super(2);
         this.header = header;
         this.cardGrid = cardGrid;
         this.tileGrid = tileGrid;
@@ -35,17 +32,17 @@ public final class SiteLane extends VBox {
     }
 
     /** Shows the latest information about the site and its nodes, in a lane of the given width. */
-    public void show(MapModel.Lane lane, Zoom zoom, double width, int maxColumns) {
+    public void show(MapModel.Lane lane, Zoom zoom, double width, CardLayout layout) {
         grid = zoom == Zoom.CARDS ? cardGrid : tileGrid;
         if (zoom != Zoom.CARDS) {
             cardGrid.getChildren().clear();
         }
-        grid.show(lane.cards(), Math.max(0, width - (header.isPresent() ? FRAME_WIDTH : 0)), maxColumns);
+        grid.show(lane.cards(), Math.max(0, width - (header.isPresent() ? CardLayout.LANE_FRAME_WIDTH : 0)), layout);
         List<Node> parts = new ArrayList<>(header.stream().toList());
         parts.add(lane.cards().isEmpty() ? emptyText : grid);
         ListSync.sync(getChildren(), parts);
         lane.site().ifPresent(site -> {
-            header.ifPresent(head -> head.show(site, lane));
+            header.ifPresent(head -> head.show(site, lane, zoom == Zoom.CARDS && layout.hasShortHeaders()));
             pseudoClassStateChanged(DETACHED, !site.attached());
         });
     }

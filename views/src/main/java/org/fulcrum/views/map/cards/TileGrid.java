@@ -64,7 +64,7 @@ public final class TileGrid extends NodeGrid implements NodeControl {
     }
 
     @Override
-    void show(List<MapModel.Card> latest, double width, int maxColumns) {
+    void show(List<MapModel.Card> latest, double width, CardLayout layout) {
         boolean large = model.zoom() == Zoom.LARGE_TILES;
         int longest =
                 latest.stream().mapToInt(card -> card.name().length()).max().orElse(0);
@@ -131,7 +131,7 @@ public final class TileGrid extends NodeGrid implements NodeControl {
             graphics.setGlobalAlpha(1);
             if (card.name().equals(target)) {
                 painter.mark(graphics, cell(index), model.drag().flatMap(MapModel.Drag::preflight));
-            } else if (card.name().equals(choice.selected())) {
+            } else if (card.name().equals(choice.selected()) || model.nodes().contains(card.name())) {
                 painter.mark(graphics, cell(index), Optional.empty());
             }
         });

@@ -16,9 +16,11 @@ import javafx.scene.text.Font;
 import javafx.scene.text.FontWeight;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.LoadBar;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.OutageText;
 import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.model.NodeText;
 import org.fulcrum.views.map.model.Preflight;
@@ -29,6 +31,7 @@ final class TilePainter {
     private static final Font NAME = Font.font("DejaVu Sans", FontWeight.BOLD, 11);
     private static final Font FIGURE = Font.font("DejaVu Sans", 11);
     private static final double CHARACTER_WIDTH = 7.4;
+    private static final double FIGURE_WIDTH = 6.2;
     private static final double PADDING = 6;
     private static final double BAR_HEIGHT = 4;
     private static final double EDGE = 3;
@@ -41,12 +44,14 @@ final class TilePainter {
         BUSY,
         CROWDED,
         SILENT,
+        OFF,
         DEAD,
         TEXT,
         DEAD_TEXT,
         DEAD_EDGE,
         TRACK,
         MEMORY,
+        ALLOCATED,
         STALL,
         SELECTED,
         POSSIBLE
@@ -87,35 +92,48 @@ final class TilePainter {
     void draw(GraphicsContext canvas, Bounds at, MapModel.Card card, boolean large, long sinceSnapshotMillis) {
         NodeSnapshot node = card.node();
         boolean dead = card.trouble() == Trouble.DEAD;
-        boolean silent =
-                card.isNotResponding() || Freshness.of(node.ageMillis() + sinceSnapshotMillis) == Freshness.SILENT;
+        boolean off = card.off().isPresent();
+        boolean silent = !off
+                && (card.isNotResponding() || Freshness.of(node.ageMillis() + sinceSnapshotMillis) == Freshness.SILENT);
         double left = at.getMinX() + PADDING;
         double width = at.getWidth() - 2 * PADDING;
-        canvas.setFill(paint(dead ? Ink.DEAD : silent ? Ink.SILENT : ground(node.demandPerCpu())));
+        canvas.setFill(paint(dead ? Ink.DEAD : off ? Ink.OFF : silent ? Ink.SILENT : ground(card)));
         canvas.fillRect(at.getMinX(), at.getMinY(), at.getWidth(), at.getHeight());
         canvas.setFill(paint(dead ? Ink.DEAD_TEXT : Ink.TEXT));
         canvas.setFont(NAME);
         canvas.fillText(fit(card.name(), width), left, at.getMinY() + 16);
         canvas.setFont(FIGURE);
-        if (large || card.isDown() || silent) {
+        if (large || card.isAbsent() || silent) {
             canvas.fillText(
-                    dead ? "dead" : silent ? "silent" : NodeText.demand(node), left, at.getMinY() + (large ? 32 : 29));
+                    dead ? "dead" : off ? "off" : silent ? "silent" : NodeText.demand(node),
+                    left,
+                    at.getMinY() + (large ? 31 : 29));
         }
         if (large) {
-            canvas.fillText(programs(card), left, at.getMinY() + 47);
+            canvas.fillText(
+                    PlainText.shortened(off ? "maintenance" : programs(card), (int) (width / FIGURE_WIDTH)),
+                    left,
+                    at.getMinY() + 45);
         }
-        if (!card.isDown() && !silent) {
-            double top = at.getMaxY() - PADDING - BAR_HEIGHT;
-            canvas.setFill(paint(Ink.TRACK));
-            canvas.fillRect(left, top, width, BAR_HEIGHT);
-            canvas.setFill(paint(Ink.MEMORY));
-            canvas.fillRect(left, top, Math.rint(width * node.memoryUsedFraction()), BAR_HEIGHT);
+        if (!card.isAbsent() && !silent) {
+            double top = at.getMaxY() - EDGE - 1 - BAR_HEIGHT;
+            bar(canvas, left, top, width, node.memoryUsedFraction(), Ink.MEMORY);
+            if (card.slurm().isPresent()) {
+                bar(canvas, left, top - BAR_HEIGHT - 2, width, card.allocatedProcessors(), Ink.ALLOCATED);
+            }
         }
         if (card.loss().isPresent()) {
             edge(canvas, at, Ink.DEAD_EDGE);
         } else if (card.trouble() == Trouble.MEMORY) {
             edge(canvas, at, Ink.STALL);
         }
+    }
+
+    private void bar(GraphicsContext canvas, double left, double top, double width, double part, Ink ink) {
+        canvas.setFill(paint(Ink.TRACK));
+        canvas.fillRect(left, top, width, BAR_HEIGHT);
+        canvas.setFill(paint(ink));
+        canvas.fillRect(left, top, Math.rint(width * part), BAR_HEIGHT);
     }
 
     /** Draws the frame of the selected tile, or of the target of a drag. */
@@ -136,11 +154,12 @@ final class TilePainter {
         canvas.fillRect(at.getMaxX() - EDGE, at.getMinY(), EDGE, at.getHeight());
     }
 
-    private static Ink ground(double demandPerCpu) {
+    private static Ink ground(MapModel.Card card) {
+        double demandPerCpu = card.node().demandPerCpu();
         if (demandPerCpu >= LoadBar.BUSY) {
             return demandPerCpu >= LoadBar.CROWDED ? Ink.CROWDED : Ink.BUSY;
         }
-        return demandPerCpu < IDLE_DEMAND ? Ink.IDLE : Ink.USED;
+        return demandPerCpu < IDLE_DEMAND && card.allocatedProcessors() == 0 ? Ink.IDLE : Ink.USED;
     }
 
     private static String programs(MapModel.Card card) {
@@ -148,10 +167,13 @@ final class TilePainter {
         return card.loss()
                 .map(loss -> loss.programs().isEmpty()
                                 && (loss.silent() || !loss.unreachable().isEmpty())
-                        ? Formats.count(loss.unreachable().size()) + " cut off"
-                        : Formats.count(loss.programs().size()) + " lost")
+                        ? Formats.count(OutageText.unreachable(loss).size()) + " cut off"
+                        : Formats.count(OutageText.lost(loss).size()) + " lost")
                 .orElseGet(() -> availability.isOpen()
-                        ? Formats.quantity(card.processes().size(), "program")
+                        ? card.slurm()
+                                .map(slurm -> PlainText.of(slurm.state()) + " " + slurm.allocatedProcessors() + "/"
+                                        + slurm.processors())
+                                .orElse(Formats.quantity(card.processes().size(), "program"))
                         : availability.word());
     }
 

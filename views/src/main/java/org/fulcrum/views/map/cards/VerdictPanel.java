@@ -100,6 +100,7 @@ public final class VerdictPanel extends VBox {
     public static Feather icon(Preflight preflight) {
         return switch (preflight) {
             case Preflight.SameNode here -> Feather.MAP_PIN;
+            case Preflight.Resumable stored -> Feather.PLAY_CIRCLE;
             case Preflight.Checking checking -> Feather.LOADER;
             case Preflight.Unanswered unanswered -> Feather.HELP_CIRCLE;
             case Preflight.Answered answered -> answered.verdict().possible() ? Feather.CHECK_CIRCLE : Feather.SLASH;

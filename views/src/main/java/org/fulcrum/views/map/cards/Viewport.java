@@ -34,7 +34,7 @@ public final class Viewport {
     public void dragMoved(double sceneX, double sceneY) {
         Point2D at = pane.sceneToLocal(sceneX, sceneY);
         double before = speed;
-        speed = speedAt(at.getY(), pane.getHeight());
+        speed = at.getX() > pane.getWidth() ? 0 : speedAt(at.getY(), pane.getHeight());
         if (speed != 0 && before == 0) {
             scrollTimer.start();
         } else if (speed == 0) {

@@ -12,8 +12,13 @@ public final class Admittance {
     private Admittance() {}
 
     static boolean refuses(SnapshotIndex cluster, MapModel.Drag drag, NodeSnapshot node) {
-        if (drag.job().isPresent() && !LocalSite.contains(cluster, node)) {
+        if (cluster.off(node.name()).isPresent() || drag.job().isPresent() && !LocalSite.contains(cluster, node)) {
             return true;
+        }
+        if (drag.job()
+                .filter(job -> job.isStored() && !job.job().slurmId().isEmpty())
+                .isPresent()) {
+            return cluster.isDown(node.name());
         }
         return drag.programs().stream().allMatch(program -> refuses(cluster, program, node));
     }

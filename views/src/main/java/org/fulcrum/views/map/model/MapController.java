@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -131,17 +132,31 @@ public final class MapController {
 
     /** Asks whether a job can get a node as its new home. Calls the listener immediately, and again with the answer. */
     public void requestPreflight(JobEntry job, String node, Consumer<Preflight> listener) {
-        if (!refusesAsDown(node, listener)) {
-            preflight.request(job, node, listener);
+        if (refusesAsDown(node, listener)) {
+            return;
         }
+        if (!job.isStored() || node.equals(MoveCost.STORAGE)) {
+            preflight.request(job, node, listener);
+            return;
+        }
+        boolean isOfSlurm = !job.job().slurmId().isEmpty();
+        listener.accept(model.otherSite(node)
+                .map(site -> "a node of site " + site)
+                .or(() -> model.refusalOf(node).filter(_ -> !isOfSlurm))
+                .map(state -> refusal(node, state))
+                .orElse(new Preflight.Resumable(isOfSlurm)));
+    }
+
+    private static Preflight refusal(String node, String state) {
+        return new Preflight.Answered(Verdict.of(List.of(Reason.blocker("closed", node + " is " + state)), 0, 0));
     }
 
     private boolean refusesAsDown(String node, Consumer<Preflight> listener) {
-        if (model.isDown(node)) {
-            listener.accept(new Preflight.Answered(
-                    Verdict.of(List.of(Reason.blocker("dead", node + " is " + model.downWord(node))), 0, 0)));
+        boolean isAbsent = model.isDown(node) || model.isOff(node);
+        if (isAbsent) {
+            listener.accept(refusal(node, model.isOff(node) ? "off for maintenance" : model.downWord(node)));
         }
-        return model.isDown(node);
+        return isAbsent;
     }
 
     /** Orders moves to a node, unless preflight has found that they are impossible. */
@@ -153,7 +168,8 @@ public final class MapController {
 
     /** Gives a job a new home, unless preflight has found that this is impossible. */
     public void orderMove(JobEntry job, String node, Preflight result) {
-        if (!reportsRefusal(job.shortName(), node, result)) {
+        // The refusal of a hibernation offers a remedy, and costs no pause.
+        if (node.equals(MoveCost.STORAGE) || !reportsRefusal(job.shortName(), node, result)) {
             moves.moveJob(job.id(), new Destination.Node(node));
         }
     }
@@ -166,13 +182,15 @@ public final class MapController {
         return result.refuses();
     }
 
-    /** Removes the outage of a node, and the list of its lost programs, from all consoles. */
+    /** Removes the outage of a node with the list of its lost programs, or a node that is off, from all consoles. */
     public void dismiss(String node) {
         Answer.deliver(
                 operator.dismissLoss(node),
                 fxThread,
-                loss -> notices.show(
-                        Notice.of(Notice.Tone.NEUTRAL, "Dismissed the outage of " + node + ". Events still lists it.")),
+                loss -> notices.show(Notice.of(
+                        Notice.Tone.NEUTRAL,
+                        (loss.back() && loss.programs().isEmpty() ? "Forgot " : "Dismissed the outage of ") + node
+                                + ". Events still lists it.")),
                 why -> showWarning("The outage of " + node + " was not dismissed: " + why));
     }
 

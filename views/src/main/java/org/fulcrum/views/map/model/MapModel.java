@@ -1,8 +1,5 @@
 package org.fulcrum.views.map.model;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -13,16 +10,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Activity;
-import org.fulcrum.runtime.api.CpuSnapshot;
-import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.OffNode;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.SiteSnapshot;
-import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.views.kit.data.JobEntry;
-import org.fulcrum.views.kit.data.NameOrder;
+import org.fulcrum.views.kit.data.LocalSite;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +35,27 @@ public final class MapModel {
      * @param processes programs at home on the node, and guests from other nodes
      * @param loss death of the node that nobody has dismissed yet
      * @param trouble worst trouble of the node
+     * @param off present while the node is off for maintenance
+     * @param slurm the node as Slurm sees it
      */
-    public record Card(NodeSnapshot node, List<ProcessSnapshot> processes, Optional<NodeLoss> loss, Trouble trouble) {
+    public record Card(
+            NodeSnapshot node,
+            List<ProcessSnapshot> processes,
+            Optional<NodeLoss> loss,
+            Trouble trouble,
+            Optional<OffNode> off,
+            Optional<SlurmOverview.Node> slurm) {
+        /** Returns the part of the processors that Slurm has allocated, 0 to 1. */
+        public double allocatedProcessors() {
+            return slurm.map(state -> (double) state.allocatedProcessors() / Math.max(1, state.processors()))
+                    .orElse(0.0);
+        }
+
+        /** Returns whether the node has no figures and no programs to show. */
+        public boolean isAbsent() {
+            return isDown() || off.isPresent();
+        }
+
         public String name() {
             return node.name();
         }
@@ -109,11 +124,10 @@ public final class MapModel {
         }
     }
 
-    private static final int MAX_CHIPS = 8;
-    private static final int MAX_CHIPS_IN_LANES = 4;
-
     private final NodeOrder order = new NodeOrder();
     private final Set<ProcessKey> ordered = new HashSet<>();
+    private final Set<String> orderedJobs = new HashSet<>();
+    private final Map<String, Activity> jobMoves = new HashMap<>();
     private final Set<ProcessKey> selected = new LinkedHashSet<>();
     private final Map<ProcessKey, Activity> activeMoves = new HashMap<>();
     private final Set<ProcessKey> movedByPeople = new HashSet<>();
@@ -127,6 +141,7 @@ public final class MapModel {
     private boolean pointerOnMap;
     private String openJobId = "";
     private Runnable listener = () -> {};
+    private final NodeSelection nodes = new NodeSelection(this::selectableNodes, () -> listener.run());
 
     /** Sets the listener that is called after every change. */
     public void onChange(Runnable newListener) {
@@ -137,10 +152,12 @@ public final class MapModel {
     public void apply(SnapshotIndex latest) {
         live = latest;
         activeMoves.clear();
+        jobMoves.clear();
         movedByPeople.clear();
         for (Activity move : latest.snapshot().activities()) {
             if (move.result().isEmpty()) {
                 activeMoves.putIfAbsent(move.process(), move);
+                move.job().ifPresent(id -> jobMoves.putIfAbsent(id, move));
             }
             if (move.reason().isEmpty() || move.job().isPresent()) {
                 movedByPeople.add(move.process());
@@ -176,7 +193,7 @@ public final class MapModel {
             List<Card> arranged = order.arrange(
                     byName,
                     byTrouble && zoomFor(byName.size()) != Zoom.CARDS,
-                    pointerOnMap || drag != null,
+                    isHeld(),
                     cluster.snapshot().takenAt().toEpochMilli());
             lanes = lanesOf(cluster.sites(), arranged);
             cards = lanes.stream().flatMap(lane -> lane.cards().stream()).toList();
@@ -185,48 +202,18 @@ public final class MapModel {
     }
 
     private static List<Card> cardsOf(SnapshotIndex cluster) {
-        List<NodeSnapshot> nodes = new ArrayList<>(cluster.nodes());
-        for (NodeLoss loss : cluster.snapshot().losses()) {
-            NodeSnapshot forgotten = withoutFigures(loss);
-            int at = Collections.binarySearch(
-                    nodes, forgotten, Comparator.comparing(NodeSnapshot::name, NameOrder.INSTANCE));
-            if (at < 0) {
-                nodes.add(-at - 1, forgotten);
-            }
-        }
-        return nodes.stream().map(node -> cardOf(cluster, node)).toList();
+        return cluster.allNodes().stream().map(node -> cardOf(cluster, node)).toList();
     }
 
     private static Card cardOf(SnapshotIndex cluster, NodeSnapshot node) {
         Optional<NodeLoss> loss = cluster.loss(node.name());
-        return new Card(node, cluster.programsOn(node.name()), loss, Trouble.of(node, loss));
-    }
-
-    private static NodeSnapshot withoutFigures(NodeLoss loss) {
-        return new NodeSnapshot(
-                loss.node(),
-                "",
-                false,
-                false,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                -1,
-                -1,
-                -1,
-                -1,
-                0,
-                0,
-                CpuSnapshot.NONE,
-                NodeAvailability.OPEN,
-                loss.site(),
-                "",
-                Optional.empty(),
-                Freshness.SILENT_MILLIS);
+        return new Card(
+                node,
+                cluster.programsOn(node.name()),
+                loss,
+                Trouble.of(node, cluster),
+                cluster.off(node.name()),
+                LocalSite.contains(cluster, node) ? cluster.slurm().node(node.name()) : Optional.empty());
     }
 
     private List<Lane> lanesOf(List<SiteSnapshot> sites, List<Card> all) {
@@ -275,12 +262,7 @@ public final class MapModel {
         return chosenZoom == null ? Zoom.forNodes(nodes) : chosenZoom;
     }
 
-    /** Returns the max number of chips on a card. */
-    public int maxChips() {
-        return lanes.size() > 1 ? MAX_CHIPS_IN_LANES : MAX_CHIPS;
-    }
-
-    /** Returns whether each card has room for all its chips, so that it never pushes other cards or lanes away. */
+    /** Returns whether all cards have the same number of places, so that none pushes other cards or lanes away. */
     public boolean hasFixedCards() {
         return lanes.size() > 1 || cards.size() > Zoom.MAX_CARDS;
     }
@@ -295,9 +277,24 @@ public final class MapModel {
         regroup();
     }
 
-    /** Records whether the mouse pointer is over the nodes, which then keep their places. */
+    /** Records whether the mouse pointer is over the nodes. */
     public void pointerOnMap(boolean inside) {
         pointerOnMap = inside;
+        if (!inside) {
+            listener.run();
+        }
+    }
+
+    /**
+     * Returns whether the nodes must keep their places and sizes, because the user points at them or drags something.
+     */
+    public boolean isHeld() {
+        return pointerOnMap || drag != null;
+    }
+
+    /** Returns the nodes that the user has selected for a maintenance. */
+    public NodeSelection nodes() {
+        return nodes;
     }
 
     /** Returns one lane per site, the local site first. If there is only one site, its lane has no name. */
@@ -328,6 +325,13 @@ public final class MapModel {
 
     public Optional<Card> card(String node) {
         return cards.stream().filter(card -> card.name().equals(node)).findFirst();
+    }
+
+    private List<String> selectableNodes() {
+        return cards.stream()
+                .filter(card -> !card.isAbsent() && live != null && LocalSite.contains(live, card.node()))
+                .map(Card::name)
+                .toList();
     }
 
     /** Returns the nodes to which a program could be sent now. */
@@ -379,7 +383,7 @@ public final class MapModel {
 
     /** Returns the job whose processes are listed beside the map. */
     public Optional<JobEntry> openJob() {
-        return showsPast() ? Optional.empty() : job(openJobId);
+        return showsPast() ? Optional.empty() : job(openJobId).filter(job -> !job.isStored());
     }
 
     /** Opens a job, or closes it if it is open. */
@@ -412,6 +416,49 @@ public final class MapModel {
     /** Returns whether a program is moving or has been ordered to move. */
     public boolean isMoving(ProcessKey key) {
         return ordered.contains(key) || activeMoves.containsKey(key);
+    }
+
+    /** Returns the current move of a job, or of its first process. */
+    public Optional<Activity> move(JobEntry job) {
+        return Optional.ofNullable(jobMoves.get(job.id()))
+                .or(() -> move(job.total().key()).filter(_ -> !job.isStored()));
+    }
+
+    /** Returns whether a job or its first process is moving, or has been ordered to move. */
+    public boolean isMoving(JobEntry job) {
+        return orderedJobs.contains(job.id())
+                || job.isMoving()
+                || jobMoves.containsKey(job.id())
+                || !job.isStored() && isMoving(job.total().key());
+    }
+
+    boolean isOrdered(JobEntry job) {
+        return orderedJobs.contains(job.id());
+    }
+
+    /** Records that a job has been ordered to move, or that the order has been answered. */
+    void ordered(JobEntry job, boolean pending) {
+        if (pending) {
+            orderedJobs.add(job.id());
+        } else {
+            orderedJobs.remove(job.id());
+        }
+        ordered(job.isStored() ? List.of() : List.of(job.total().key()), pending);
+    }
+
+    /** Returns why a node takes no programs of the local site now. */
+    Optional<String> refusalOf(String node) {
+        SnapshotIndex cluster = live;
+        if (cluster == null) {
+            return Optional.empty();
+        }
+        return cluster.off(node)
+                .map(_ -> "off for maintenance")
+                .or(() -> cluster.node(node).flatMap(known -> Admittance.refusal(cluster, known)));
+    }
+
+    boolean isOff(String node) {
+        return live != null && live.off(node).isPresent();
     }
 
     boolean isOrdered(ProcessKey key) {

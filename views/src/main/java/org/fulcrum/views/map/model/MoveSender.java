@@ -14,7 +14,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -76,39 +78,78 @@ public final class MoveSender {
                         Notice.of(Notice.Tone.WARNING, "The move of " + key + " was not cancelled: " + why)));
     }
 
-    /** Gives a job a new home. */
-    public void moveJob(String id, Destination to) {
-        moveJob(id, to, true);
+    /** Cancels the move, the handover or the resume of a job. */
+    public void cancelJob(String id) {
+        model.job(id).ifPresent(job -> {
+            Optional<Activity> move = model.move(job);
+            boolean isOwn = model.isOrdered(job);
+            if (!isOwn
+                    && !job.isStored()
+                    && !job.isMoving()
+                    && move.flatMap(Activity::job).isEmpty()) {
+                cancel(job.total().key());
+                return;
+            }
+            Answer.deliver(
+                    move.filter(running -> running.from().equals(MoveCost.STORAGE))
+                            .map(resume -> operator.jobs().cancelResume(resume.to(), id))
+                            .orElseGet(() -> operator.jobs().cancel(job.job().key())),
+                    fxThread,
+                    _ -> {
+                        if (!isOwn) {
+                            notices.show(
+                                    Notice.of(Notice.Tone.NEUTRAL, "Cancelled the move of " + job.shortName() + "."));
+                        }
+                    },
+                    why -> notices.show(Notice.of(
+                            Notice.Tone.WARNING, "The move of " + job.shortName() + " was not cancelled: " + why)));
+        });
     }
 
-    private void moveJob(String id, Destination to, boolean canUndo) {
+    /** Gives a job a new home, stores it in {@link JobCommands#STORAGE}, or lets a stored job resume. */
+    public void moveJob(String id, Destination to) {
+        moveJob(id, to, true, false);
+    }
+
+    /** With {@code isForced}, a hibernation frees the job from its streams, and a resume accepts changed files. */
+    private void moveJob(String id, Destination to, boolean canUndo, boolean isForced) {
         movableJob(id).ifPresent(job -> {
             if (to.word().equals(job.home())) {
                 notices.show(Notice.of(
-                        Notice.Tone.NEUTRAL, job.home() + " is already the home of " + job.shortName() + "."));
+                        Notice.Tone.NEUTRAL,
+                        job.isStored()
+                                ? job.shortName() + " is already stored."
+                                : job.home() + " is already the home of " + job.shortName() + "."));
                 return;
             }
-            ProcessKey first = job.total().key();
+            JobOrder order = new JobOrder(job, to, isForced);
             Consumer<Notice> answered = notice -> {
                 inProgress.remove(id);
-                model.ordered(List.of(first), false);
+                model.ordered(job, false);
                 notices.show(notice);
             };
-            inProgress.put(id, () -> cancel(first));
-            model.ordered(List.of(first), true);
+            inProgress.put(id, () -> cancelJob(id));
+            model.ordered(job, true);
             Answer.deliver(
-                    operator.jobs().move(job.job().key(), to),
+                    order.send(operator.jobs()),
                     fxThread,
                     result -> {
-                        Notice notice = notice(job.shortName(), result);
+                        Notice notice = order.notice(result).orElseGet(() -> notice(job.shortName(), result));
+                        if (canUndo && result.succeeded()) {
+                            notice = notice.withAction(
+                                    order.undoLabel(),
+                                    history.add(() -> moveJob(id, new Destination.Node(job.home()), false, false)));
+                        }
+                        Optional<String> remedy = order.remedy(result);
                         answered.accept(
-                                canUndo && result.succeeded()
-                                        ? notice.withAction(
-                                                "Move back",
-                                                history.add(() -> moveJob(id, new Destination.Node(job.home()), false)))
+                                remedy.isPresent()
+                                        ? notice.withAction(remedy.get(), () -> moveJob(id, to, canUndo, true))
                                         : notice);
                     },
-                    why -> answered.accept(failure(job.shortName(), to, why)));
+                    why -> answered.accept(
+                            order.usesStorage()
+                                    ? Notice.of(Notice.Tone.WARNING, order.failure(why))
+                                    : failure(job.shortName(), to, why)));
         });
     }
 
@@ -117,7 +158,7 @@ public final class MoveSender {
         Optional<JobEntry> job = model.job(id);
         Optional<String> obstacle = job.isEmpty()
                 ? Optional.of("The job has ended; nothing was moved.")
-                : model.isMoving(job.get().total().key())
+                : model.isMoving(job.get())
                         ? Optional.of(job.get().shortName() + " is already moving.")
                         : refusal(job.get().shortName(), job.get().job().user());
         obstacle.ifPresent(text -> notices.show(Notice.of(Notice.Tone.NEUTRAL, text)));

@@ -7,6 +7,7 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.LocalSite;
+import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /** Texts about a node, for its card, its tooltip and screen readers. */
@@ -57,6 +58,10 @@ public final class NodeText {
         lines.add(String.format(
                 Locale.ROOT, "wanted now: %.2f CPUs; load of the last minute: %.2f", node.demand(), node.load()));
         lines.add("memory: " + memory(node) + " used, " + memoryStall(node));
+        cluster.slurm()
+                .node(node.name())
+                .filter(_ -> LocalSite.contains(cluster, node))
+                .ifPresent(slurm -> lines.add("Slurm: " + SlurmText.line(slurm)));
         if (!node.cpu().level().isEmpty()) {
             lines.add("instructions: " + node.cpu().level());
         }

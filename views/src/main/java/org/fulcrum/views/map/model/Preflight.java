@@ -7,6 +7,13 @@ public sealed interface Preflight {
     /** The process already runs on the node. */
     record SameNode() implements Preflight {}
 
+    /**
+     * A stored job may try to resume. Only the resume itself examines the node.
+     *
+     * @param isOfSlurm whether Slurm chooses the node instead of the user
+     */
+    record Resumable(boolean isOfSlurm) implements Preflight {}
+
     /** The check has been requested and not answered yet. */
     record Checking() implements Preflight {}
 
@@ -31,6 +38,6 @@ public sealed interface Preflight {
 
     /** Returns whether the check found that the move is possible. */
     default boolean allows() {
-        return this instanceof Answered answered && answered.verdict.possible();
+        return this instanceof Resumable || this instanceof Answered answered && answered.verdict.possible();
     }
 }

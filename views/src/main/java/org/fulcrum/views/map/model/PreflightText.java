@@ -3,6 +3,7 @@ package org.fulcrum.views.map.model;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Jobs;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.views.kit.data.Formats;
@@ -16,12 +17,15 @@ public final class PreflightText {
 
     /** Returns one line that says whether a process can move to the node. */
     public static String headline(Preflight preflight, String node) {
+        boolean isToStorage = node.equals(MoveCost.STORAGE);
         return switch (preflight) {
-            case Preflight.SameNode here -> "It already runs on " + node;
-            case Preflight.Checking checking -> "Checking " + node + "…";
-            case Preflight.Unanswered unanswered -> "No answer from " + node;
+            case Preflight.SameNode here -> isToStorage ? "It is already stored" : "It already runs on " + node;
+            case Preflight.Resumable stored ->
+                stored.isOfSlurm() ? "Resume where Slurm starts it" : "Resume on " + node;
+            case Preflight.Checking checking -> isToStorage ? "Checking…" : "Checking " + node + "…";
+            case Preflight.Unanswered unanswered -> isToStorage ? "No answer" : "No answer from " + node;
             case Preflight.Answered answered ->
-                answered.verdict().possible() ? "Can move to " + node : "Cannot move to " + node;
+                (answered.verdict().possible() ? "Can " : "Cannot ") + (isToStorage ? "hibernate" : "move to " + node);
         };
     }
 
@@ -30,6 +34,8 @@ public final class PreflightText {
         return switch (preflight) {
             case Preflight.Answered answered -> answered.verdict().possible() ? cost(answered.verdict()) : "";
             case Preflight.Unanswered unanswered -> unanswered.why();
+            case Preflight.Resumable stored ->
+                stored.isOfSlurm() ? "The job joins Slurm's queue, and Slurm chooses its node." : "";
             case Preflight.SameNode here -> "";
             case Preflight.Checking checking -> "";
         };
@@ -48,6 +54,9 @@ public final class PreflightText {
     public static String effect(MapModel.Drag drag, String node) {
         if (!(drag.preflight().orElse(null) instanceof Preflight.Answered(Verdict verdict)) || !verdict.possible()) {
             return "";
+        }
+        if (node.equals(MoveCost.STORAGE)) {
+            return "The job stops computing and frees its node, until somebody resumes it.";
         }
         if (drag.job().isPresent()) {
             boolean usesStream =

@@ -5,6 +5,7 @@ import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.kit.LoadBar;
 import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /** The kinds of trouble of a node, the worst first. Tiles are sorted in this order. */
 public enum Trouble {
@@ -21,7 +22,9 @@ public enum Trouble {
     /** Programs want more processors than the node has. */
     CROWDED,
     /** Nothing is wrong. */
-    NONE;
+    NONE,
+    /** The node is off for maintenance, which is no trouble either. */
+    OFF;
 
     /** Part of the time in which programs wait for memory, from which a node has trouble. */
     public static final double HIGH_STALL = 0.1;
@@ -29,6 +32,11 @@ public enum Trouble {
     private static final double FULL_MEMORY = 0.95;
 
     /** Returns the worst trouble of a node. */
+    public static Trouble of(NodeSnapshot node, SnapshotIndex cluster) {
+        return cluster.off(node.name()).isPresent() ? OFF : of(node, cluster.loss(node.name()));
+    }
+
+    /** Returns the worst trouble of a node that is not off. */
     public static Trouble of(NodeSnapshot node, Optional<NodeLoss> loss) {
         if (loss.isPresent()) {
             if (loss.get().isNotResponding()) {

@@ -87,4 +87,18 @@ class DetailsFetcherTest {
 
         assertTrue(operator.jobs.requests.size() <= 32, () -> operator.jobs.requests.size() + " questions");
     }
+
+    @Test
+    void jobKeepsItsNameWhileNoNodeListsIt() {
+        ProcessSnapshot first = Samples.process("n1", 7, "n1");
+        update(0, first);
+        operator.jobs.answer(
+                "list n1", new HomeJobs(List.of(ScriptedJobs.job("j-a", first)), Map.of(), Optional.empty()));
+        update(1_000);
+        operator.jobs.answer("list n1", new HomeJobs(List.of(), Map.of(), Optional.empty()));
+
+        JobIndex jobs = new SnapshotIndex(Samples.cluster(), update(1_100)).jobs();
+
+        assertEquals("job pool (ada): waits for job j-b", jobs.withNames("job j-a: waits for job j-b"));
+    }
 }

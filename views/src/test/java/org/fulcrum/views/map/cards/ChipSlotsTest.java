@@ -43,19 +43,12 @@ class ChipSlotsTest {
     }
 
     @Test
-    void aCardUnderThePointerGrowsButKeepsItsGaps() {
+    void aCardUnderThePointerKeepsItsGaps() {
         update(Freedom.ANY, 0, 1, 2);
-        update(Freedom.GROW, 1, 1, 2, 3);
-        update(Freedom.GROW, 2, 2, 3);
-        update(Freedom.GROW, 60_000, 2, 3);
+        update(Freedom.HELD, 1, 1, 2, 3);
+        update(Freedom.HELD, 2, 2, 3);
+        update(Freedom.HELD, 60_000, 2, 3);
         assertEquals("- 2 3", shown());
-    }
-
-    @Test
-    void aCardAboveThePointerKeepsItsHeight() {
-        update(Freedom.ANY, 0, 1, 2);
-        update(Freedom.SAME_HEIGHT, 1, 2, 3, 4);
-        assertEquals("3 2", shown());
     }
 
     @Test

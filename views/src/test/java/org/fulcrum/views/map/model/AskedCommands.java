@@ -48,4 +48,9 @@ public final class AskedCommands implements NodeCommands {
     public void acceptProcesses(String node) {
         recorded.add("open " + node);
     }
+
+    @Override
+    public void maintain(List<String> nodes) {
+        recorded.add("maintain " + nodes);
+    }
 }

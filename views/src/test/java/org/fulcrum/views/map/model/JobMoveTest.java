@@ -68,7 +68,7 @@ class JobMoveTest {
         assertFalse(controller.startJobDrag("j-1"));
         assertFalse(controller.startDrag(List.of(FIRST.key())));
         assertEquals(
-                "Moving job pool requires the role operator; you have the role viewer.",
+                "Moving job pool (ada) requires the role operator; you have the role viewer.",
                 notices.getFirst().text());
     }
 }

@@ -27,7 +27,13 @@ class NodeOrderTest {
 
     private String arrange(boolean held, long nowMillis, Trouble... troubles) {
         List<MapModel.Card> cards = IntStream.range(0, troubles.length)
-                .mapToObj(i -> new MapModel.Card(Samples.node("n" + (i + 1)), List.of(), Optional.empty(), troubles[i]))
+                .mapToObj(i -> new MapModel.Card(
+                        Samples.node("n" + (i + 1)),
+                        List.of(),
+                        Optional.empty(),
+                        troubles[i],
+                        Optional.empty(),
+                        Optional.empty()))
                 .toList();
         return order.arrange(cards, true, held, nowMillis).stream()
                 .map(MapModel.Card::name)

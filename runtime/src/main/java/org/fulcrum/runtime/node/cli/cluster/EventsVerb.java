@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.EventExport;
 import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.job.JobName;
 import org.fulcrum.runtime.node.access.AuditLog;
 import org.fulcrum.runtime.node.cli.select.FilterWords;
 import org.fulcrum.runtime.node.cli.select.NodeNames;
@@ -225,7 +226,13 @@ public final class EventsVerb extends Verb {
                     event.node(),
                     event.to(),
                     event.process().map(ProcessKey::toString).orElse(""),
-                    PlainText.shortened(event.command(), 30),
+                    PlainText.shortened(
+                            event.jobName()
+                                    .map(JobName::name)
+                                    .filter(name ->
+                                            !name.isEmpty() && !event.job().isEmpty())
+                                    .orElse(event.command()),
+                            30),
                     event.askedBy(),
                     event.result().word(),
                     event.detailWithWarnings() + (event.reason().isEmpty() ? "" : "; reason: " + event.reason()));

@@ -12,6 +12,8 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.node.cli.job.JobDrainCommand;
 import org.fulcrum.runtime.node.cli.select.NodeNames;
 import org.fulcrum.runtime.node.cli.text.CommandException;
@@ -21,7 +23,6 @@ import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.node.reboot.NodeReboots;
-import org.fulcrum.runtime.node.reboot.RebootOrder;
 import org.fulcrum.runtime.node.reboot.RebootPlan;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.jspecify.annotations.Nullable;
@@ -149,8 +150,8 @@ public final class RebootVerb extends Verb {
             for (RebootPlan.Node node :
                     Objects.requireNonNull(statusIn(answer).plan()).nodes()) {
                 String line = node.name() + " is " + word(node)
-                        + (node.stage() == RebootPlan.Stage.BLOCKED ? ": " + node.detail() : "");
-                if (node.stage() != RebootPlan.Stage.WAITING && !line.equals(shown.put(node.name(), line)) && !json()) {
+                        + (node.stage() == RebootStage.BLOCKED ? ": " + node.detail() : "");
+                if (node.stage() != RebootStage.WAITING && !line.equals(shown.put(node.name(), line)) && !json()) {
                     err().println(PlainText.of(line));
                     err().flush();
                 }
@@ -191,7 +192,7 @@ public final class RebootVerb extends Verb {
                         known.by(),
                         known.leader(),
                         status.state(),
-                        known.count(RebootPlan.Stage.DONE),
+                        known.count(RebootStage.DONE),
                         known.nodes().size(),
                         known.stop().isEmpty() ? "" : "; " + known.stop())));
         Table table = new Table("NODE", "STAGE", "DETAIL");

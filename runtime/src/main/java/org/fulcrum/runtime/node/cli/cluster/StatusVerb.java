@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.node.cli.table.NodeTable;
 import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.CommandException;
@@ -171,8 +172,8 @@ public final class StatusVerb extends Verb {
                 .formatted(
                         Amount.decimal(Tables.doubleValue(figures, "load")),
                         Amount.decimal(Tables.doubleValue(figures, "cpuCount")).replace(".00", ""),
-                        Amount.bytes(Tables.longValue(figures, "memoryAvailableBytes")),
-                        Amount.bytes(Tables.longValue(figures, "memoryTotalBytes")));
+                        ByteSize.of(Tables.longValue(figures, "memoryAvailableBytes")),
+                        ByteSize.of(Tables.longValue(figures, "memoryTotalBytes")));
     }
 
     private static String line(String label, String text) {

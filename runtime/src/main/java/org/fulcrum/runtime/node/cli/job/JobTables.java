@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.cli.table.Column;
-import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.Table;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.jobs.JobJson;
@@ -69,7 +69,7 @@ final class JobTables {
                     .map(JobRow.Slurm::away)
                     .filter(away -> away.maxBytes() > 0)
                     .ifPresent(away -> notes.add(id + ": on hosts, it has used " + Math.round(away.cpuSeconds())
-                            + " s of processor time and up to " + Amount.bytes(away.maxBytes())));
+                            + " s of processor time and up to " + ByteSize.of(away.maxBytes())));
             if (!job.get("ended").isJsonNull()) {
                 texts(job, "scratchDirectories")
                         .forEach(path -> notes.add(
@@ -129,7 +129,7 @@ final class JobTables {
             table.row(
                     Tables.text(job, "id"),
                     job.get("to").isJsonNull() ? "(stays)" : Tables.text(job, "to"),
-                    Amount.bytes(Tables.longValue(job, "bytes")),
+                    ByteSize.of(Tables.longValue(job, "bytes")),
                     job.get("name") instanceof JsonPrimitive name
                                     && name.getAsString().startsWith(Job.SLURM_PREFIX)
                             ? Tables.text(job, "name") + " of " + Tables.text(job, "user")
@@ -143,7 +143,7 @@ final class JobTables {
             table.row(
                     Tables.text(guest, "process"),
                     Tables.text(guest, "to"),
-                    Amount.bytes(Tables.longValue(guest, "bytes")),
+                    ByteSize.of(Tables.longValue(guest, "bytes")),
                     Tables.text(guest, "command"));
         }
         Tables.objects(plan, "staying")

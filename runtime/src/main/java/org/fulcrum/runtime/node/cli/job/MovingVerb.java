@@ -7,6 +7,7 @@ import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
@@ -148,8 +149,8 @@ public abstract class MovingVerb extends Verb {
                         Tables.text(activity, "from"),
                         Tables.text(activity, "to"),
                         Tables.step(activity),
-                        Amount.bytes(Tables.longValue(activity, "bytesDone")),
-                        Amount.bytes(Tables.longValue(activity, "bytesTotal")),
+                        ByteSize.of(Tables.longValue(activity, "bytesDone")),
+                        ByteSize.of(Tables.longValue(activity, "bytesTotal")),
                         Amount.age(Tables.longValue(activity, "ageMillis")),
                         Tables.remaining(activity)
                                 .map(time -> ", about " + time + " left")

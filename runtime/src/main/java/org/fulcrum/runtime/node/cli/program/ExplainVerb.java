@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.select.NodeNames;
 import org.fulcrum.runtime.node.cli.select.ProcessFilter;
@@ -94,7 +95,7 @@ public final class ExplainVerb extends Verb {
                         possible
                                 ? "can move: %s, pause about %s, about %s in all"
                                         .formatted(
-                                                Amount.bytes(Tables.longValue(verdict, "estimatedBytes")),
+                                                ByteSize.of(Tables.longValue(verdict, "estimatedBytes")),
                                                 Amount.millis(Tables.doubleValue(verdict, "estimatedPauseMillis")),
                                                 Amount.millis(Tables.doubleValue(verdict, "estimatedTotalMillis")))
                                 : "cannot move");

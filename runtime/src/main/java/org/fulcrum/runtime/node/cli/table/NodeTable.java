@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.socket.ClusterReleases;
@@ -25,8 +26,8 @@ public final class NodeTable {
             Column.ofNumber("SPEED", "speed", Amount::decimal),
             ofWorker(Column.of("LEVEL", node -> text(node.getAsJsonObject("cpu"), "level"))),
             ofWorker(Column.ofNumber("LOAD,cpu", "load", Amount::decimal)),
-            ofWorker(Column.ofNumber("MEMORY,mem", "memoryTotalBytes", bytes -> Amount.bytes((long) bytes))),
-            ofWorker(Column.ofNumber("FREE", "memoryAvailableBytes", bytes -> Amount.bytes((long) bytes))),
+            ofWorker(Column.ofNumber("MEMORY,mem", "memoryTotalBytes", bytes -> ByteSize.of((long) bytes))),
+            ofWorker(Column.ofNumber("FREE", "memoryAvailableBytes", bytes -> ByteSize.of((long) bytes))),
             Column.ofNumber("CPU-PSI", "cpuPressurePercent", Amount::pressure),
             Column.ofNumber("MEM-PSI", "memoryPressurePercent", Amount::pressure),
             Column.ofNumber("IO-PSI", "ioPressurePercent", Amount::pressure),

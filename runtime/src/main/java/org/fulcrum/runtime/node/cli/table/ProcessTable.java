@@ -8,6 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.List;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.node.cli.text.Amount;
 
 /** The table of managed processes. */
@@ -29,7 +30,7 @@ public final class ProcessTable {
                     .optional(),
             Column.ofNumber("AGE,etime", "aliveMillis", millis -> Amount.age((long) millis))
                     .optional(),
-            Column.ofNumber("RESIDENT,memory,mem,rss", "residentBytes", bytes -> Amount.bytes((long) bytes)),
+            Column.ofNumber("RESIDENT,memory,mem,rss", "residentBytes", bytes -> ByteSize.of((long) bytes)),
             Column.ofCount("THREADS", "threads"),
             Column.ofCount("MOVES", "moves"),
             Column.ofCount("FORWARDED", "forwardedCalls"),
@@ -81,7 +82,7 @@ public final class ProcessTable {
         JsonObject m = move.getAsJsonObject();
         return "%s in %s (%s frozen)"
                 .formatted(
-                        Amount.bytes(longValue(m, "bytes")),
+                        ByteSize.of(longValue(m, "bytes")),
                         Amount.millis(doubleValue(m, "totalMillis")),
                         Amount.millis(doubleValue(m, "frozenMillis")));
     }

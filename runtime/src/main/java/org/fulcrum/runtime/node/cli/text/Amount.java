@@ -6,15 +6,6 @@ import java.util.Locale;
 public final class Amount {
     private Amount() {}
 
-    public static String bytes(long bytes) {
-        if (bytes < 1_000_000) {
-            return Math.round(bytes / 1e3) + " kB";
-        }
-        return bytes < 1_000_000_000L
-                ? String.format(Locale.ROOT, "%.0f MB", bytes / 1e6)
-                : String.format(Locale.ROOT, "%.1f GB", bytes / 1e9);
-    }
-
     public static String percent(double percent) {
         return String.format(Locale.ROOT, "%.0f %%", percent);
     }

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import org.fulcrum.runtime.api.unit.ByteSize;
 
 /** Formats the sites in a snapshot's JSON as a table for people. All methods are pure functions. */
 public final class SiteTable {
@@ -35,8 +36,8 @@ public final class SiteTable {
                     Tables.text(s, "nodes"),
                     reported ? Amount.decimal(Tables.doubleValue(s, "cpuCount")) : "-",
                     reported ? Amount.decimal(Tables.doubleValue(s, "demand")) : "-",
-                    reported ? Amount.bytes(Tables.longValue(s, "memoryTotalBytes")) : "-",
-                    reported ? Amount.bytes(Tables.longValue(s, "memoryAvailableBytes")) : "-",
+                    reported ? ByteSize.of(Tables.longValue(s, "memoryTotalBytes")) : "-",
+                    reported ? ByteSize.of(Tables.longValue(s, "memoryAvailableBytes")) : "-",
                     own ? "-" : Tables.text(s, "guestsHere"),
                     own ? "-" : Tables.text(s, "oursThere"),
                     reported ? Amount.age(Tables.longValue(s, "ageMillis")) : "-");

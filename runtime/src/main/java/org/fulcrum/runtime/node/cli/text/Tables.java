@@ -10,21 +10,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.unit.ByteSize;
 
 /** Formats the moves, plans and outages in a snapshot's JSON as tables for people. All methods are pure functions. */
 public final class Tables {
     private Tables() {}
 
-    /** Returns a line for each node that does not respond or is dead, also if the tables no longer show the node. */
+    /**
+     * Returns a line for each node that does not respond, is dead or is off, also if the tables no longer show the
+     * node.
+     */
     public static List<String> outages(JsonObject snapshot) {
-        return Stream.of("notResponding", "losses")
+        Stream<String> outages = Stream.of("notResponding", "losses")
                 .filter(snapshot::has)
-                .flatMap(key -> snapshot.getAsJsonArray(key).asList().stream())
-                .map(JsonElement::getAsJsonObject)
+                .flatMap(key -> objects(snapshot, key).stream())
                 .filter(loss -> !loss.get("back").getAsBoolean())
                 .map(Tables::outage)
-                .distinct()
+                .distinct();
+        return Stream.concat(
+                        outages,
+                        snapshot.has("off") ? objects(snapshot, "off").stream().map(Tables::absence) : Stream.empty())
                 .toList();
+    }
+
+    private static String absence(JsonObject off) {
+        return text(off, "node") + " is off for maintenance since "
+                + Instant.parse(text(off, "since")).truncatedTo(ChronoUnit.SECONDS)
+                + (text(off, "by").isEmpty() ? "" : " by " + text(off, "by"))
+                + (text(off, "reason").isEmpty() ? "" : ": " + text(off, "reason"));
     }
 
     private static String outage(JsonObject loss) {
@@ -60,7 +73,7 @@ public final class Tables {
             table.row(
                     text(d, "process"),
                     text(d, "to"),
-                    Amount.bytes(longValue(d, "bytes")),
+                    ByteSize.of(longValue(d, "bytes")),
                     PlainText.shortened(text(d, "command"), 60));
         }
         List<String> lines = new ArrayList<>(table.lines());
@@ -72,7 +85,7 @@ public final class Tables {
                 .formatted(
                         text(plan, "node"),
                         plan.getAsJsonArray("departures").size(),
-                        Amount.bytes(longValue(plan, "bytes")),
+                        ByteSize.of(longValue(plan, "bytes")),
                         Amount.millis(1000 * doubleValue(plan, "seconds")),
                         longValue(plan, "deputies")));
         return lines;
@@ -88,7 +101,7 @@ public final class Tables {
                             text(r, "process"),
                             text(r, "from"),
                             text(r, "to"),
-                            Amount.bytes(longValue(r, "bytes")),
+                            ByteSize.of(longValue(r, "bytes")),
                             text(r, "cause")));
             r.getAsJsonArray("reasons").forEach(reason -> lines.add("    " + PlainText.of(reason.getAsString())));
         }
@@ -127,8 +140,8 @@ public final class Tables {
                     text(a, "from"),
                     text(a, "to"),
                     step(a),
-                    Amount.bytes(longValue(a, "bytesDone")),
-                    Amount.bytes(longValue(a, "bytesTotal")),
+                    ByteSize.of(longValue(a, "bytesDone")),
+                    ByteSize.of(longValue(a, "bytesTotal")),
                     Amount.age(longValue(a, "ageMillis")),
                     remaining(a).orElse(""),
                     result.isJsonNull() ? "" : text(result.getAsJsonObject(), "text"));

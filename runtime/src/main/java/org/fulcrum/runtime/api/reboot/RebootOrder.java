@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.reboot;
+package org.fulcrum.runtime.api.reboot;
 
 import java.util.List;
 
@@ -13,7 +13,8 @@ public record RebootOrder(List<String> nodes, int atOnce, boolean hibernates, St
     /** Max number of nodes in one order. */
     public static final int MAX_NODES = 2_000;
 
-    private static final int MAX_REASON_CHARS = 150;
+    /** Max length of the reason, in characters. */
+    public static final int MAX_REASON_CHARS = 150;
 
     /** Refuses an order that is incomplete or too large. */
     public RebootOrder {
@@ -27,10 +28,5 @@ public record RebootOrder(List<String> nodes, int atOnce, boolean hibernates, St
         if (reason.length() > MAX_REASON_CHARS) {
             throw new IllegalArgumentException("the reason can have at most " + MAX_REASON_CHARS + " characters");
         }
-    }
-
-    /** Returns the reason of the drains. */
-    String drainReason() {
-        return reason.isEmpty() ? "reboot" : "reboot: " + reason;
     }
 }

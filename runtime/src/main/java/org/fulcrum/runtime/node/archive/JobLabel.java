@@ -1,0 +1,37 @@
+package org.fulcrum.runtime.node.archive;
+
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.job.JobName;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.node.membership.Visibility;
+
+/**
+ * A job in an event, a loss or a snapshot. The names of the components are the keys of the stored formats.
+ *
+ * @param id empty for one of the user's jobs that is not known more exactly
+ * @param slurmId empty if the job is no job of Slurm
+ */
+record JobLabel(String id, String slurmId, String name, String command, int uid, String user, int firstPid) {
+    private static final int MAX_CHARS = 100;
+
+    JobLabel {
+        PackedJson.requireFields(id, slurmId, user);
+        name = PlainText.shortened(name, MAX_CHARS);
+        command = PlainText.shortened(command, MAX_CHARS);
+    }
+
+    static JobLabel of(Job job) {
+        return new JobLabel(job.id(), job.slurmId(), job.name(), job.command(), job.uid(), job.user(), job.firstPid());
+    }
+
+    /** A name can reveal as much as an argument. */
+    JobLabel visibleTo(Visibility view) {
+        return view.reader().seesArgumentsOf(uid)
+                ? this
+                : new JobLabel(id, slurmId, "", view.command(uid, command), uid, user, firstPid);
+    }
+
+    JobName toName() {
+        return new JobName(id, Job.title(slurmId, name), command);
+    }
+}

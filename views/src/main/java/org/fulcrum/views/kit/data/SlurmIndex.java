@@ -1,0 +1,69 @@
+package org.fulcrum.views.kit.data;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.SlurmOverview;
+
+/** Relates Slurm's nodes and jobs to those of Fulcrum. Immutable. */
+public final class SlurmIndex {
+    private final Optional<SlurmOverview> overview;
+    private final Map<String, JobEntry> managed = new HashMap<>();
+
+    SlurmIndex(Optional<SlurmOverview> overview, JobIndex jobs) {
+        this.overview = overview;
+        jobs.all().stream()
+                .filter(job -> overview.isPresent() && !job.job().slurmId().isEmpty())
+                .forEach(job -> managed.merge(job.job().slurmId(), job, (a, b) -> a.hasEnded() ? b : a));
+    }
+
+    /** Returns the node that all consoles ask about Slurm: its first node with fresh news. */
+    static Optional<String> askedNode(ClusterSnapshot snapshot, Map<String, HomeJobs> reports) {
+        return snapshot.nodes().stream()
+                .filter(node -> node.ageMillis() < Freshness.STALE_MILLIS)
+                .map(NodeSnapshot::name)
+                .filter(name -> Optional.ofNullable(reports.get(name))
+                        .filter(report -> report.traits().isOfSlurm())
+                        .isPresent())
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Returns the latest overview; empty without Slurm. */
+    public Optional<SlurmOverview> overview() {
+        return overview;
+    }
+
+    /** Returns a node as Slurm sees it. */
+    public Optional<SlurmOverview.Node> node(String name) {
+        return overview.flatMap(known -> known.node(name));
+    }
+
+    /** Returns the job of Fulcrum that a job of Slurm has on a node. Slurm's answer may be older than a move. */
+    public Optional<JobEntry> managed(SlurmOverview.Job job, String node) {
+        return Optional.ofNullable(managed.get(job.id()))
+                .filter(entry -> job.nodeCount() == 1 || entry.home().equals(node));
+    }
+
+    /** Returns the listed jobs of a node that Fulcrum does not manage there. */
+    public List<SlurmOverview.Job> unmanagedOn(String name) {
+        return node(name).stream()
+                .flatMap(node -> node.jobs().stream())
+                .filter(job -> managed(job, name).isEmpty())
+                .toList();
+    }
+
+    /** Returns the end of a job's time. */
+    public Optional<Instant> endOf(JobEntry entry) {
+        return node(entry.home()).stream()
+                .flatMap(node -> node.jobs().stream())
+                .filter(job -> job.id().equals(entry.job().slurmId()))
+                .findFirst()
+                .flatMap(SlurmOverview.Job::end);
+    }
+}

@@ -1,0 +1,36 @@
+package org.fulcrum.views.kit.data;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.job.SlurmOverview;
+
+/** Describes Slurm's nodes and jobs. Does not use JavaFX. */
+public final class SlurmText {
+    private SlurmText() {}
+
+    /** Returns the allocated processors and memory, such as {@code 2 of 4 CPUs, 400 MiB}. */
+    public static String allocation(SlurmOverview.Node node) {
+        return node.allocatedProcessors() + " of " + Formats.processors(node.processors(), 0)
+                + (node.allocatedBytes() == 0 ? "" : ", " + Formats.bytes(node.allocatedBytes()));
+    }
+
+    /** Returns the state, the allocation and the reason in one line. */
+    public static String line(SlurmOverview.Node node) {
+        return PlainText.of(
+                node.state() + ": " + allocation(node) + (node.reason().isEmpty() ? "" : "; " + node.reason()));
+    }
+
+    /** Returns the name of a job, such as {@code slurm/120_3 render}. */
+    public static String name(SlurmOverview.Job job) {
+        return PlainText.of(("slurm/" + job.handle() + " " + job.name()).strip());
+    }
+
+    /** Returns the remaining time of a job, such as {@code 25 min left}. */
+    public static String remaining(Optional<Instant> end, Instant now) {
+        return end.map(time -> Math.max(0, Duration.between(now, time).toMillis()))
+                .map(millis -> (millis < 60_000 ? "< 1 min" : Formats.span(millis)) + " left")
+                .orElse("no limit");
+    }
+}

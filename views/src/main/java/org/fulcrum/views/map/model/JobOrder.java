@@ -1,0 +1,64 @@
+package org.fulcrum.views.map.model;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.Jobs;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.views.kit.data.JobCommands;
+import org.fulcrum.views.kit.data.JobEntry;
+import org.fulcrum.views.kit.data.NodeWords;
+import org.fulcrum.views.kit.data.Notice;
+
+/**
+ * An order for a whole job: a new home, a hibernation or a resume.
+ *
+ * @param isForced frees the job from its streams before a hibernation, and accepts changed files in a resume
+ */
+record JobOrder(JobEntry job, Destination to, boolean isForced) {
+    boolean usesStorage() {
+        return job.isStored() || to.equals(JobCommands.STORAGE);
+    }
+
+    CompletableFuture<MoveResult> send(Jobs jobs) {
+        JobKey key = job.job().key();
+        if (job.isStored()) {
+            return jobs.resume(key, job.job().slurmId().isEmpty() ? to : new Destination.Best(), isForced);
+        }
+        return usesStorage() ? jobs.hibernate(key, isForced) : jobs.move(key, to);
+    }
+
+    /** Returns the notice about a hibernation or a resume that has succeeded. */
+    Optional<Notice> notice(MoveResult result) {
+        String warnings = result.warnings().stream()
+                .map(warning -> " Warning: " + warning.text() + ".")
+                .collect(Collectors.joining());
+        return Optional.of(Notice.of(
+                        warnings.isEmpty() ? Notice.Tone.SUCCESS : Notice.Tone.WARNING,
+                        NodeWords.of(job.shortName() + " " + result.describe() + "." + warnings)))
+                .filter(_ -> usesStorage() && result.succeeded());
+    }
+
+    /** Returns why an order for the storage has no result. A job of Slurm may still wait for its start. */
+    String failure(String why) {
+        return job.shortName() + (job.isStored() ? " is still stored: " : " was not stored: ") + why;
+    }
+
+    String undoLabel() {
+        return job.isStored() ? "Hibernate again" : usesStorage() ? "Resume" : "Move back";
+    }
+
+    /** Returns the label of the forced order, if that would remove all causes of a refusal. */
+    Optional<String> remedy(MoveResult result) {
+        String code = job.isStored() ? Jobs.CHANGED_FILE_CODE : Jobs.STREAM_CODE;
+        return Optional.of(job.isStored() ? "Resume anyway" : "Free it, and store it")
+                .filter(_ -> usesStorage()
+                        && !isForced
+                        && result instanceof MoveResult.Refused(List<Reason> reasons)
+                        && reasons.stream().allMatch(reason -> reason.code().equals(code)));
+    }
+}
