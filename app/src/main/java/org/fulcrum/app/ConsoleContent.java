@@ -81,10 +81,10 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         feed = new SnapshotFeed(operator, fxThread, this::show);
     }
 
-    /** A pane has its buttons at the bottom, and notices must not cover them. */
+    /** A pane has its buttons at the bottom, and the shelf is at the bottom right. Notices must cover neither. */
     private void place(Toasts toasts) {
         boolean showsPane = screens.layers().stream().anyMatch(Node::isVisible);
-        StackPane.setAlignment(toasts, showsPane ? Pos.TOP_RIGHT : Pos.BOTTOM_RIGHT);
+        StackPane.setAlignment(toasts, showsPane ? Pos.TOP_RIGHT : Pos.BOTTOM_CENTER);
     }
 
     /** Answers of the cluster can still arrive after the window was closed. */

@@ -15,7 +15,7 @@ import org.fulcrum.lab.Lab;
 
 /** A console that has joined a lab, and the methods with which a test uses its window. */
 public final class ConsoleAtDesk implements AutoCloseable {
-    static final Path PICTURES = Path.of("target", "pictures");
+    public static final Path PICTURES = Path.of("target", "pictures");
     private static final int END_TIMEOUT_SECONDS = 30;
 
     private final Process process;

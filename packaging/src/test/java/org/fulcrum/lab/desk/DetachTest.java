@@ -55,11 +55,11 @@ class DetachTest {
                 console.read("#flow-b", "1 guest here, 1 local program there");
                 programOfA.awaitMore(3);
                 programOfB.awaitMore(3);
-                savePictures(console, "real-lanes");
+                console.pictures("lanes");
 
                 console.type("#lane-b", "D");
                 console.read("#detach-headline", "1 local program at b and 1 guest from b will move home.");
-                savePictures(console, "real-detach-asks");
+                console.pictures("detach-asks");
                 assertEquals("n3", node(lab, "n1"), "opening the dialog must not move programs");
                 assertTrue(attached(lab, "n1"), "opening the dialog must not detach the site");
 
@@ -68,11 +68,11 @@ class DetachTest {
                 assertEquals("n1", node(lab, "n1"));
                 assertEquals("n3", node(lab, "n3"));
                 until("n2 knows that b is detached", () -> !attached(lab, "n2"));
-                savePictures(console, "real-detached-pane");
+                console.pictures("detached-pane");
                 console.press("#detach-close");
                 console.read("#lane-b .site-badge", "detached");
                 console.awaitGone("#card-n3 " + chipOfA);
-                savePictures(console, "real-detached");
+                console.pictures("detached");
                 programOfA.awaitMore(3);
                 programOfB.awaitMore(3);
                 CommandResult refused = lab.fulcrum("n3", "migrate", pid(lab, "n3"), "n1");
@@ -81,7 +81,8 @@ class DetachTest {
                 console.menu("#lane-b .lane-name");
                 console.press("#site-attach");
                 console.read("#lane-b .site-badge", "attached");
-                savePictures(console, "real-attached"); // also takes the pointer off the map, so that cards may grow
+                console.press("#screen-overview"); // takes the pointer off the map, so that cards may grow
+                console.pictures("attached");
                 until("n2 knows that b is attached", () -> attached(lab, "n2"));
                 until(
                         "the events name the person",
@@ -100,14 +101,6 @@ class DetachTest {
     /** Returns the events of one kind as CSV, with a header. */
     private static String events(Lab lab, String kind) {
         return lab.fulcrum("n2", "events", "--kind", kind, "--csv").requireSuccess();
-    }
-
-    /** Saves a picture in the light theme and one in the dark theme. */
-    private static void savePictures(ConsoleAtDesk console, String name) {
-        console.picture(ConsoleAtDesk.PICTURES.resolve(name + "-light.png"));
-        console.press("#theme");
-        console.picture(ConsoleAtDesk.PICTURES.resolve(name + "-dark.png"));
-        console.press("#theme");
     }
 
     /** Tries to move a program of n3. Returns true if it was moved. */

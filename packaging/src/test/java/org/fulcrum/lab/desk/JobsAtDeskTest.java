@@ -178,11 +178,12 @@ class JobsAtDeskTest {
             console.read("#step-n2", "1 job");
             shot.run();
             console.press("#reboot-confirm");
-            console.read("#step-n1", "reboots");
+            console.read("#card-n1 .absence", "new kernel");
             picture.run();
-            console.read("#step-n2", "reboots");
+            console.read("#card-n2 .absence", "new kernel");
             picture.run();
             console.read("#reboot-state", "done");
+            console.read("#step-n2-" + value(lab, "sweep", "id"), "has moved to");
             picture.run();
             console.press("#reboot-close");
             console.read("#job-" + value(lab, "sweep", "id"), "2 processes");

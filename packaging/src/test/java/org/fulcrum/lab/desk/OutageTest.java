@@ -58,6 +58,7 @@ class OutageTest {
             console.read("#card-n2 .dead-badge", "not responding");
             console.read("#figure-nodes", "2 of 3, 1 not responding");
             console.picture(ConsoleAtDesk.PICTURES.resolve("real-not-responding.png"));
+            console.press("#screen-overview"); // the side panel unfolds when the pointer leaves the map
             console.press("#attention-silent-n2 .button");
             console.read("#node-title", "n2");
             console.picture(ConsoleAtDesk.PICTURES.resolve("real-not-responding-node.png"));

@@ -90,7 +90,7 @@ class SlurmAtDeskTest extends SlurmSite {
             console.read("#job-" + id, "job " + job.name() + " trial of nobody");
             console.drag("#job-" + id, "#shelf");
             console.see(".verdict-effect");
-            console.picture(Path.of("target", "pictures", "real-shelf-drag.png"));
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-shelf-drag.png"));
             console.drop();
             job.awaitFields("PENDING", "State");
             console.press("#screen-overview"); // the panel keeps its width while the pointer is on the map

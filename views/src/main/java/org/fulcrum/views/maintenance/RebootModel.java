@@ -118,6 +118,7 @@ final class RebootModel extends PlanModel {
 
     void orderSucceeded(RebootProgress latest) {
         progressReceived(latest);
+        index().ifPresent(cluster -> ways.update(cluster, reboot));
         orderAnswered();
     }
 
@@ -240,7 +241,7 @@ final class RebootModel extends PlanModel {
         List<NodeNeed> own = needs.getOrDefault(node.name(), List.of());
         return Stream.of(
                         Stream.of(RebootRow.of(node, !own.isEmpty())),
-                        ways.of(node.name(), cluster),
+                        ways.of(node.name()),
                         own.stream()
                                 .map(need ->
                                         RebootRow.of(node.name(), NeedRow.of(need, cluster), RebootRow.State.ACTIVE)))
@@ -282,7 +283,7 @@ final class RebootModel extends PlanModel {
     String order() {
         return stage() == Stage.PLANNING || reboot.nodes().isEmpty()
                 ? ""
-                : PlainText.of("Ordered " + Formats.time(reboot.started(), zone) + " by " + reboot.by() + ": "
-                        + reboot.reason() + (reboot.note().isEmpty() ? "" : ". " + reboot.note()));
+                : PlainText.of("Ordered " + Formats.time(reboot.started(), zone) + " by " + reboot.by() + " ("
+                        + reboot.reason() + ")" + (reboot.note().isEmpty() ? "" : ". " + reboot.note()));
     }
 }

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.views.kit.data.Freshness;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 
@@ -28,7 +29,7 @@ public final class ReturnNotices {
         drained.clear();
         for (NodeSnapshot node : cluster.presentNodes()) {
             String name = node.name();
-            boolean isBack = away.remove(name);
+            boolean isBack = Freshness.of(node.ageMillis()) == Freshness.FRESH && away.remove(name);
             if (node.availability().isDrainOrdered()) {
                 drained.add(name);
                 if (isBack && cluster.rebootStage(name).isEmpty()) {

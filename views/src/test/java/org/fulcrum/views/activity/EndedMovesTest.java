@@ -18,7 +18,7 @@ class EndedMovesTest {
     private final EndedMoves moves = new EndedMoves();
 
     private static Activity move(long id, Optional<MoveResult> result) {
-        return new Activity(id, new ProcessKey("n1", 7), "n1", "n2", MovePhase.values()[0], 0, 0, 1_000, result, "");
+        return new Activity(id, new ProcessKey("n1", 7), "n1", "n2", MovePhase.DONE, 0, 0, 1_000, result, "");
     }
 
     private List<String> after(Duration time, Activity... reported) {

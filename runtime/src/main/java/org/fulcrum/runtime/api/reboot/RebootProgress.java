@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The latest rolling reboot of the local site.
  *
- * @param state {@code none}, {@code running}, {@code done}, {@code cancelled} or {@code failed}
+ * @param state {@code running}, {@code done}, {@code cancelled} or {@code failed}; see also {@link #NONE}
  * @param note why the progress may be outdated; empty while the leader answers
  * @param stop why no further node is rebooted; empty while the reboot continues
  * @param nodes in the order of their turns

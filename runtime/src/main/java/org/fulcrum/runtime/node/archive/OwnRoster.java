@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.job.Job;
@@ -66,7 +67,8 @@ final class OwnRoster {
         long interval = Math.max(MIN_INTERVAL_MILLIS, INTERVAL_MILLIS_PER_NODE * nodeCount);
         if (incarnation != roster.incarnation()
                 || !running().equals(jobs)
-                || now - takenMillis >= interval && !pids.stream().allMatch(roster::knows)) {
+                || now - takenMillis >= interval
+                        && (roster.jobs().size() > jobs.size() || !pids.stream().allMatch(roster::knows))) {
             take();
         }
         Optional<Delivery> news = Optional.of(new Delivery(roster, archivists));
@@ -89,9 +91,19 @@ final class OwnRoster {
         Map<String, Set<Integer>> members = source.filter(_ -> !jobs.isEmpty())
                 .map(known -> known.members(jobs))
                 .orElse(Map.of());
-        List<Roster.Entry> entries = jobs.stream()
+        Set<String> running = jobs.stream().map(Job::id).collect(Collectors.toSet());
+        // A job ends when its last process is lost. The report lists that process for some time, and the loss needs its
+        // job.
+        Stream<Roster.Entry> ended = roster.jobs().stream()
+                .filter(entry -> incarnation == roster.incarnation()
+                        && !running.contains(entry.job().id())
+                        && entry.pids().stream().anyMatch(pids::contains));
+        List<Roster.Entry> entries = Stream.concat(
+                        jobs.stream()
+                                .map(job ->
+                                        new Roster.Entry(JobLabel.of(job), members.getOrDefault(job.id(), Set.of()))),
+                        ended)
                 .limit(MAX_JOBS)
-                .map(job -> new Roster.Entry(JobLabel.of(job), members.getOrDefault(job.id(), Set.of())))
                 .toList();
         Set<Integer> others = new HashSet<>(pids);
         entries.forEach(entry -> others.removeAll(entry.pids()));

@@ -35,7 +35,10 @@ final class RebootHost {
     private static final int MAX_OUTPUT_CHARS = 300;
     private static final int MAX_REPORTED = 100;
 
-    /** The answer to the order and the farewell get this time to leave the machine. */
+    /** Consoles get this time to learn of the absence, and of the node's last moves. */
+    private static final long NOTICE_NANOS = 2_000_000_000;
+
+    /** The farewell gets this time to leave the machine. */
     private static final long FAREWELL_NANOS = 500_000_000;
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
@@ -150,7 +153,7 @@ final class RebootHost {
     private void runCommand(NodeConfig.RebootRules rules) {
         LOG.info(LogEvent.REBOOT_STEP, "running reboot.command");
         beforeFarewell.run();
-        LockSupport.parkNanos(FAREWELL_NANOS / 5);
+        LockSupport.parkNanos(NOTICE_NANOS);
         membership.setAbsent(true);
         LockSupport.parkNanos(FAREWELL_NANOS);
         long deadline = System.nanoTime() + rules.timeout().toNanos();

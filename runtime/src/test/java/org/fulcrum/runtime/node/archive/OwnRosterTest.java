@@ -71,8 +71,20 @@ class OwnRosterTest {
         assertEquals(Optional.empty(), sentPids());
         nowMillis += 10_000;
         assertEquals(Optional.of(Set.of(7, 8)), sentPids());
+    }
+
+    @Test
+    void endedJobStaysWhileTheReportListsItsLostProcess() {
+        jobs.add(RENDER);
+        assertEquals(Optional.of(Set.of(7)), sentPids());
 
         jobs.clear();
+        assertEquals(Optional.empty(), sentPids());
+        assertEquals(JobLabel.of(RENDER), own.jobOf(7, 5));
+
+        members.clear();
+        report();
+        nowMillis += 10_000;
         assertEquals(Optional.of(Set.of()), sentPids());
     }
 

@@ -29,7 +29,7 @@ class JobMoveTimesTest {
                         new ProcessKey("n2", 9),
                         "n2",
                         "n3",
-                        MovePhase.values()[0],
+                        MovePhase.DONE,
                         bytes,
                         bytes,
                         0,

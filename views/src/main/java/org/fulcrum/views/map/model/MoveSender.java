@@ -106,7 +106,7 @@ public final class MoveSender {
         });
     }
 
-    /** Gives a job a new home, stores it in {@link JobCommands#STORAGE}, or lets a stored job resume. */
+    /** Gives a job a new home, stores it in {@code JobCommands.STORAGE}, or lets a stored job resume. */
     public void moveJob(String id, Destination to) {
         moveJob(id, to, true, false);
     }
