@@ -63,6 +63,10 @@ class TasksTest {
         lab.fulcrum("n1", "undrain", "n2").requireSuccess();
 
         startJob("n2", "sweep");
+        Waits.until(
+                "n1 has a report with the job",
+                TIMEOUT,
+                () -> lab.fulcrum("n1", "ps", "--node", "n2").text().contains("simulate"));
         lab.off("n2");
         page.follow("A dead node", shell);
         lab.on("n2");

@@ -181,12 +181,17 @@ class SlurmAtDeskTest extends SlurmSite {
     }
 
     @Test
-    void threeConsolesShareTheAnswersOfTheController() {
+    void threeConsolesSeeAJobWithoutTheProxyAndShareTheAnswersOfTheController() {
         try (ConsoleAtDesk first = new ConsoleAtDesk(lab, LOG);
                 ConsoleAtDesk second = new ConsoleAtDesk(lab, LOG);
                 ConsoleAtDesk third = new ConsoleAtDesk(lab, LOG)) {
-            run("sbatch -w n4 -J filler -t 10 -o /dev/null --wrap 'exec sleep 600'");
-            List.of(first, second, third).forEach(console -> console.read("#card-n4 .slurm-state", "mixed"));
+            String id = run(
+                    "FULCRUM_PROXY=off sbatch --parsable -w n4 -J filler -t 10 -o /dev/null --wrap 'exec sleep 600'");
+            List.of(first, second, third)
+                    .forEach(console -> console.read("#card-n4 #slurm-job-" + id, "min left, not managed"));
+            first.type("#card-n4", "I");
+            first.see("#node-slurm-jobs");
+            first.pictures("slurm-node");
 
             String counts = run("sdiag --reset; sleep " + COUNTING_TIME.toSeconds() + "; sdiag");
             Matcher questions =

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Scheduling;
 
@@ -52,7 +53,7 @@ public record BatchProxy(int pid, JobGroups job) {
      */
     public boolean hasOwnMounts(int nodePid) {
         try {
-            return ProcFs.isSameFile("ns/user", pid, nodePid) && !ProcFs.isSameFile("ns/mnt", pid, nodePid);
+            return FileStatus.isSameFile("ns/user", pid, nodePid) && !FileStatus.isSameFile("ns/mnt", pid, nodePid);
         } catch (IOException ended) {
             return false;
         }

@@ -108,6 +108,7 @@ class ArchiveTest {
                             "n2 has started",
                             "cordon n2",
                             "set automation=partial",
+                            "n2 is off for maintenance",
                             "n2 has stopped"),
                     events.stream().map(ClusterEvent::detail).toList());
             assertEquals(

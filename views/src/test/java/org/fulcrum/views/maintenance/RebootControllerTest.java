@@ -95,8 +95,8 @@ class RebootControllerTest {
                 "state n2",
                 new SwitchOffState(true, List.of(new NodeNeed(NodeNeed.Kind.JOB, "j-1", "uses a GPU")), List.of()));
 
-        assertEquals(List.of("n1: done", "n2: 1 of 4: its jobs leave", "job j-1: uses a GPU"), rows());
-        assertEquals("1 of 2 nodes are done. Expected end: 03:09:05, in about 5 min.", model.headline());
+        assertEquals(List.of("n1: done", "n2: 1 of 4: its jobs leave", "j-1: uses a GPU"), rows());
+        assertEquals("1 of 2 nodes are done. Expected end: 03:09:05 UTC, in about 5 min.", model.headline());
     }
 
     @Test

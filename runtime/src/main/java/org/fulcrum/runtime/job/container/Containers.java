@@ -13,6 +13,7 @@ import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.family.Kinship;
 import org.fulcrum.runtime.job.family.MemberChecks;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 
@@ -41,8 +42,8 @@ public final class Containers {
         try {
             if (container == null
                     && kinship.isAlive()
-                    && !ProcFs.isSameFile("ns/user", pid, scope.model())
-                    && !ProcFs.isSameFile("ns/mnt", pid, scope.mountModel())) {
+                    && !FileStatus.isSameFile("ns/user", pid, scope.model())
+                    && !FileStatus.isSameFile("ns/mnt", pid, scope.mountModel())) {
                 container = examine(pid);
                 all.add(container);
             }
@@ -64,10 +65,10 @@ public final class Containers {
     private Found examine(int pid) throws IOException {
         require(pid != scope.firstPid(), "is the job's first process");
         require(
-                PidNamespace.innerId(pid) == 1 || ProcFs.isSameFile("ns/pid", pid, scope.model()),
+                PidNamespace.innerId(pid) == 1 || FileStatus.isSameFile("ns/pid", pid, scope.model()),
                 "has entered it from outside");
         for (Found other : all) {
-            require(!ProcFs.isSameFile("ns/user", pid, other.firstPid()), "its parent has ended");
+            require(!FileStatus.isSameFile("ns/user", pid, other.firstPid()), "its parent has ended");
         }
         return new Found(
                 pid,

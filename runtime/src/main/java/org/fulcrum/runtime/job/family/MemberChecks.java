@@ -15,6 +15,7 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.KernelText;
 import org.fulcrum.runtime.linux.proc.Privileges;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -87,7 +88,7 @@ public final class MemberChecks {
             findings.block(Obstacle.CONFINED, pid, "its rights differ from those of the job's user; wait for its end");
         }
         for (String link : LINKS) {
-            if (!ProcFs.isSameFile(link, pid, OWN_LINKS.contains(link) ? firstOfContainer : scope.model())) {
+            if (!FileStatus.isSameFile(link, pid, OWN_LINKS.contains(link) ? firstOfContainer : scope.model())) {
                 findings.block(
                         Obstacle.CONFINED,
                         pid,

@@ -9,7 +9,9 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.abi.Errno;
@@ -79,6 +81,17 @@ public record FileStatus(
     /** Returns the cached status of the file behind a link in /proc. */
     public static Optional<FileStatus> ofTarget(String link) {
         return of(RUNTIME, AT_FDCWD, link, AT_STATX_DONT_SYNC);
+    }
+
+    /** Returns whether a link in /proc/PID leads to the same file for two processes. */
+    public static boolean isSameFile(String link, int pid, int other) throws IOException {
+        return keyOf(link, pid).equals(keyOf(link, other));
+    }
+
+    /** Uses cached attributes, because the server of a root directory may not answer. */
+    private static String keyOf(String link, int pid) throws IOException {
+        String path = "/proc/" + pid + "/" + link;
+        return ofTarget(path).orElseThrow(() -> new NoSuchFileException(path)).key();
     }
 
     private static long nanos(ByteBuffer s, int offset) {

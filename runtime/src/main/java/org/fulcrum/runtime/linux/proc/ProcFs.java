@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +22,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.platform.VmaFlag;
@@ -366,18 +364,5 @@ public final class ProcFs {
     public static String currentBoot() {
         return KernelFiles.read(Path.of("/proc/sys/kernel/random/boot_id")).strip() + "/"
                 + startTime(1).orElse(0L);
-    }
-
-    /** Returns whether a link in /proc/PID leads to the same file for two processes. */
-    public static boolean isSameFile(String link, int pid, int other) throws IOException {
-        return keyOf(link, pid).equals(keyOf(link, other));
-    }
-
-    /** Uses cached attributes, because the server of a root directory may not answer. */
-    private static String keyOf(String link, int pid) throws IOException {
-        String path = "/proc/" + pid + "/" + link;
-        return FileStatus.ofTarget(path)
-                .orElseThrow(() -> new NoSuchFileException(path))
-                .key();
     }
 }

@@ -94,10 +94,10 @@ class DetailsFetcherTest {
         update(0, first);
         operator.jobs.answer(
                 "list n1", new HomeJobs(List.of(ScriptedJobs.job("j-a", first)), Map.of(), Optional.empty()));
-        update(1_000);
+        update(20_000);
         operator.jobs.answer("list n1", new HomeJobs(List.of(), Map.of(), Optional.empty()));
 
-        JobIndex jobs = new SnapshotIndex(Samples.cluster(), update(1_100)).jobs();
+        JobIndex jobs = new SnapshotIndex(Samples.cluster(), update(20_100)).jobs();
 
         assertEquals("job pool (ada): waits for job j-b", jobs.withNames("job j-a: waits for job j-b"));
     }

@@ -92,7 +92,7 @@ public final class NodesVerb extends ListingVerb {
                 NodeTable.COLUMNS,
                 nodes,
                 _ -> false,
-                Stream.concat(NodeTable.notes(nodes).stream(), Tables.outages(snapshot).stream())
+                Stream.concat(NodeTable.notes(nodes).stream(), Tables.absences(snapshot).stream())
                         .toList());
         printWarnings(answer);
         Optional<String> unknown = known.describeUnknown(named);

@@ -53,7 +53,7 @@ public final class StatusVerb extends Verb {
         self.addProperty(
                 "ownProcesses",
                 count(snapshot, "processes", process -> process.get("home").equals(self.get("name"))));
-        List<String> attention = new ArrayList<>(Tables.outages(snapshot));
+        List<String> attention = new ArrayList<>(Tables.absences(snapshot));
         if (answer.has("warnings")) {
             answer.getAsJsonArray("warnings").forEach(line -> attention.add(PlainText.of(line.getAsString())));
         }

@@ -123,7 +123,7 @@ public final class TopVerb extends Verb {
                         processes.size()));
         lines.add("");
         lines.addAll(NodeTable.lines(Tables.objects(snapshot, "nodes")));
-        lines.addAll(Tables.outages(snapshot));
+        lines.addAll(Tables.absences(snapshot));
         lines.add("");
         lines.addAll(ProcessTable.lines(processes, columns));
         lines.addAll(Tables.omittedProcesses(nodes));

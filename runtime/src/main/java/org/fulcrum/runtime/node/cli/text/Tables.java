@@ -16,19 +16,21 @@ import org.fulcrum.runtime.api.unit.ByteSize;
 public final class Tables {
     private Tables() {}
 
-    /**
-     * Returns a line for each node that does not respond, is dead or is off, also if the tables no longer show the
-     * node.
-     */
+    /** Returns a line for each node that does not respond or is dead, also if the tables no longer show the node. */
     public static List<String> outages(JsonObject snapshot) {
-        Stream<String> outages = Stream.of("notResponding", "losses")
+        return Stream.of("notResponding", "losses")
                 .filter(snapshot::has)
                 .flatMap(key -> objects(snapshot, key).stream())
                 .filter(loss -> !loss.get("back").getAsBoolean())
                 .map(Tables::outage)
-                .distinct();
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the {@link #outages}, and then a line for each node that is off for maintenance. */
+    public static List<String> absences(JsonObject snapshot) {
         return Stream.concat(
-                        outages,
+                        outages(snapshot).stream(),
                         snapshot.has("off") ? objects(snapshot, "off").stream().map(Tables::absence) : Stream.empty())
                 .toList();
     }
