@@ -105,7 +105,7 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
         choice.addScreen(ScreenName.SITES, () -> new PrioritiesView(operator, notices, fxThread));
         place.setMinSize(0, 0);
         layers = List.of(
-                new PlanLayer(detachModel, sites, new DetachView(detachModel, sites, palette)),
+                new PlanLayer(detachModel, sites, () -> new DetachView(detachModel, sites, palette)),
                 maintenance.layer(),
                 jobPage,
                 chooser,

@@ -86,9 +86,9 @@ public final class MaintenancePane {
         layer = new PlanLayer(
                 List.of(header),
                 List.of(
-                        new PlanLayer.Plan(drain, drains, new DrainView(drain, drains)),
-                        new PlanLayer.Plan(switchOff, switchOffs, new MaintenanceView(switchOff, switchOffs)),
-                        new PlanLayer.Plan(reboot, reboots, new RebootView(reboot, reboots))));
+                        new PlanLayer.Plan(drain, drains, () -> new DrainView(drain, drains)),
+                        new PlanLayer.Plan(switchOff, switchOffs, () -> new MaintenanceView(switchOff, switchOffs)),
+                        new PlanLayer.Plan(reboot, reboots, () -> new RebootView(reboot, reboots))));
     }
 
     private ToggleButton button(Aim aim) {

@@ -2,6 +2,7 @@ package org.fulcrum.views.plan;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javafx.scene.Node;
 import javafx.scene.input.KeyCode;
@@ -19,8 +20,29 @@ public final class PlanLayer extends ModalLayer {
     /** Part of the layer's height above a frame with a header. */
     private static final double TOP_SHARE = 0.04;
 
-    /** A pane with its model and its controller. */
-    public record Plan(PlanModel model, PlanController controller, PlanView view) {}
+    /**
+     * A pane with its model and its controller. The view is built when it is first shown, so that the console starts
+     * sooner.
+     */
+    public static final class Plan {
+        private final PlanModel model;
+        private final PlanController controller;
+        private final Supplier<PlanView> newView;
+        private @Nullable PlanView view;
+
+        public Plan(PlanModel model, PlanController controller, Supplier<PlanView> newView) {
+            this.model = model;
+            this.controller = controller;
+            this.newView = newView;
+        }
+
+        private PlanView view() {
+            if (view == null) {
+                view = newView.get();
+            }
+            return view;
+        }
+    }
 
     private final VBox frame = new VBox(12);
     private final List<Node> header;
@@ -28,7 +50,7 @@ public final class PlanLayer extends ModalLayer {
     private String shownSubject = "";
 
     /** Creates an empty layer for one pane. */
-    public PlanLayer(PlanModel model, PlanController controller, PlanView view) {
+    public PlanLayer(PlanModel model, PlanController controller, Supplier<PlanView> view) {
         this(List.of(), List.of(new Plan(model, controller, view)));
     }
 
@@ -50,12 +72,11 @@ public final class PlanLayer extends ModalLayer {
                     .bind(heightProperty().map(height -> Math.floor(height.doubleValue() * TOP_SHARE)));
         }
         heightProperty().subscribe(this::limitHeight);
-        plans.forEach(plan -> plan.model().onChange(() -> render(plan)));
+        plans.forEach(plan -> plan.model.onChange(() -> render(plan)));
     }
 
     private void render(Plan plan) {
-        plan.view().render();
-        Optional<String> subject = plan.model().subject();
+        Optional<String> subject = plan.model.subject();
         Plan before = shown;
         if (subject.isEmpty()) {
             if (plan.equals(before)) {
@@ -63,6 +84,7 @@ public final class PlanLayer extends ModalLayer {
             }
             return;
         }
+        plan.view().render();
         if (plan.equals(before) && subject.get().equals(shownSubject)) {
             return;
         }
@@ -72,7 +94,7 @@ public final class PlanLayer extends ModalLayer {
                 frame.getChildren(),
                 Stream.concat(header.stream(), Stream.of(plan.view())).toList());
         if (before != null && !before.equals(plan)) {
-            before.controller().close();
+            before.controller.close();
         }
         plan.view().reset();
         open(frame, () -> {
@@ -99,8 +121,8 @@ public final class PlanLayer extends ModalLayer {
     protected void closed() {
         Plan plan = shown;
         shown = null;
-        if (plan != null && plan.model().subject().isPresent()) {
-            plan.controller().close();
+        if (plan != null && plan.model.subject().isPresent()) {
+            plan.controller.close();
         }
     }
 }

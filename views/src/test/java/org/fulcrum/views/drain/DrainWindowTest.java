@@ -53,7 +53,7 @@ class DrainWindowTest {
     void start(Stage stage) {
         screenButton = new Button("behind");
         Scene scene = new Scene(
-                new StackPane(screenButton, new PlanLayer(model, controller, new DrainView(model, controller))),
+                new StackPane(screenButton, new PlanLayer(model, controller, () -> new DrainView(model, controller))),
                 1000,
                 640);
         Theme.LIGHT.apply(scene);

@@ -54,7 +54,7 @@ class DetachWindowTest {
         Scene scene = new Scene(
                 new StackPane(
                         screenButton,
-                        new PlanLayer(model, controller, new DetachView(model, controller, new HomePalette()))),
+                        new PlanLayer(model, controller, () -> new DetachView(model, controller, new HomePalette()))),
                 1000,
                 640);
         Theme.LIGHT.apply(scene);
