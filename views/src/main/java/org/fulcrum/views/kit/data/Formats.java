@@ -1,7 +1,6 @@
 package org.fulcrum.views.kit.data;
 
 import java.math.BigDecimal;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -75,17 +74,6 @@ public final class Formats {
             return seconds + " s";
         }
         return seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
-    }
-
-    /** Formats a time of at least a minute, such as {@code 25 min}, {@code 3 h 5 min} or {@code 2 d 4 h}. */
-    public static String span(long millis) {
-        Duration time = Duration.ofMillis(millis);
-        if (time.toHours() == 0) {
-            return time.toMinutes() + " min";
-        }
-        return time.toDays() == 0
-                ? time.toHours() + " h " + time.toMinutesPart() + " min"
-                : time.toDays() + " d " + time.toHoursPart() + " h";
     }
 
     /** Returns the name of a job, or else its short command. */

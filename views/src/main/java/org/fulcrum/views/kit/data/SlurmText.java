@@ -30,7 +30,17 @@ public final class SlurmText {
     /** Returns the remaining time of a job, such as {@code 25 min left}. */
     public static String remaining(Optional<Instant> end, Instant now) {
         return end.map(time -> Math.max(0, Duration.between(now, time).toMillis()))
-                .map(millis -> (millis < 60_000 ? "< 1 min" : Formats.span(millis)) + " left")
+                .map(millis -> shortSpan(Duration.ofMillis(millis)) + " left")
                 .orElse("no limit");
+    }
+
+    /** A chip has little room, so the minutes of a long time are left out. */
+    private static String shortSpan(Duration time) {
+        if (time.toMinutes() == 0) {
+            return "< 1 min";
+        }
+        return time.toHours() < 2
+                ? time.toMinutes() + " min"
+                : time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " days";
     }
 }
