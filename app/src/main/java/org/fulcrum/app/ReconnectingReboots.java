@@ -2,9 +2,9 @@ package org.fulcrum.app;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
+import org.fulcrum.runtime.api.reboot.Reboots;
 
 /** Sends each query and order for rolling reboots over the current connection. */
 record ReconnectingReboots(ReconnectingConnection connections) implements Reboots {

@@ -23,9 +23,9 @@ import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.reboot.Reboots;
 
 /** An operator for tests. Records each request. The test decides when and how the request is answered. */
 public final class ScriptedOperator implements Operator {

@@ -3,10 +3,10 @@ package org.fulcrum.views;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
+import org.fulcrum.runtime.api.reboot.Reboots;
 
 /** Records the orders about rolling reboots. Answers at once with what a test has set. */
 public final class ScriptedReboots implements Reboots {

@@ -25,10 +25,10 @@ import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.reboot.Reboots;
 
 /** Operator that provides sample snapshots. Refuses every order, because the gallery moves nothing. */
 final class SampleOperator implements Operator {

@@ -2,9 +2,9 @@ package org.fulcrum.app.gallery;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
+import org.fulcrum.runtime.api.reboot.Reboots;
 
 /** Accepts each plan of a rolling reboot, and refuses all orders. */
 final class SampleReboots implements Reboots {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.api.reboot.Reboots;
 
 /**
  * Queries and commands for the cluster. The home node of a process carries out the commands for this process.

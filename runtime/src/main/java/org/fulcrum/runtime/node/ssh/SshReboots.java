@@ -3,9 +3,9 @@ package org.fulcrum.runtime.node.ssh;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.Reboots;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
+import org.fulcrum.runtime.api.reboot.Reboots;
 import org.fulcrum.runtime.node.socket.ApiJson;
 
 /** The queries and orders for rolling reboots of a console that reaches a node through ssh. */

@@ -1,13 +1,11 @@
-package org.fulcrum.runtime.api;
+package org.fulcrum.runtime.api.reboot;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.reboot.RebootOrder;
-import org.fulcrum.runtime.api.reboot.RebootProgress;
 
 /**
  * Queries and orders for the rolling reboots of the local site. Implementations are thread-safe. No method blocks, and
- * each future may fail with {@link OperatorException}.
+ * each future may fail with {@code OperatorException}.
  */
 public interface Reboots {
     /** Returns the latest rolling reboot. Only operators get the details. */
