@@ -72,14 +72,15 @@ final class SlurmGuests {
                 && limitsOf(guest).filter(JobLimits::isAllocated).isEmpty();
     }
 
+    /** A guest that has not been measured yet counts with the load of its admission. */
     private FreeRoom.Load loadOf(ProcessKey guest) {
         GuestReport report = reports.get(guest);
         int max = limitsOf(guest)
                 .map(JobLimits::processors)
                 .filter(count -> count > 0)
                 .orElse(Integer.MAX_VALUE);
-        return report == null
-                ? FreeRoom.Load.NONE
+        return report == null || report.residentBytes() <= 0
+                ? Optional.ofNullable(expected.get(guest)).map(Expected::load).orElse(FreeRoom.Load.NONE)
                 : new FreeRoom.Load(Math.min(max, report.demand()), report.residentBytes());
     }
 
