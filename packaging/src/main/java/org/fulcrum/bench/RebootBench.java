@@ -172,11 +172,11 @@ final class RebootBench {
 
     private void rebootWithSlurm() {
         for (String node : NODES) {
-            String boot = ask(node, "cut -d ' ' -f 22 /proc/1/stat");
+            String boot = lab.bootOf(node);
             run("scontrol reboot ASAP nextstate=resume " + node);
             await(
                     node + " is back",
-                    () -> !List.of("", boot).contains(ask(node, "cut -d ' ' -f 22 /proc/1/stat"))
+                    () -> !List.of("", boot).contains(lab.bootOf(node))
                             && ask(node, "sinfo -h -o %t -n " + node).matches("alloc|mix|idle"));
         }
     }

@@ -207,6 +207,11 @@ public final class Lab implements AutoCloseable {
         return new CommandResult(status, output.toString().getBytes(StandardCharsets.UTF_8), errors.toString());
     }
 
+    /** Returns a text that changes with each boot of a node; empty while the node is off. */
+    public String bootOf(String node) {
+        return exec(node, "cut", "-d", " ", "-f", "22", "/proc/1/stat").text().strip();
+    }
+
     /** Cuts the power of a node. The other nodes see no connection end. */
     public void off(String node) {
         script("off", node).requireSuccess();

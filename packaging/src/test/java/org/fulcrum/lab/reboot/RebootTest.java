@@ -41,10 +41,6 @@ class RebootTest {
         return lab.exec(node, TIMEOUT, "sh", "-c", script);
     }
 
-    private String bootOf(String node) {
-        return on(node, "cut -d ' ' -f 22 /proc/1/stat").requireSuccess();
-    }
-
     /** Replaces the keys of the reboot in a node's configuration. */
     private void configure(String node, String lines) {
         String file = lab.stateDirectory() + "/" + node + "/node.properties";
@@ -71,11 +67,11 @@ class RebootTest {
                                 + "; setsid -f fulcrum run -- sh -c 'echo kept >/tmp/note; echo begins; until [ -e go ]; do sleep 0.1; done; cat /tmp/note; hostname'"
                                 + " </dev/null >out 2>&1; until [ -s out ]; do sleep 0.1; done")
                 .requireSuccess();
-        String boot = bootOf("n1");
+        String boot = lab.bootOf("n1");
         assertStops("may reboot nodes", on("n1", "setpriv --reuid=nobody fulcrum reboot n1"));
         on("n1", "fulcrum reboot n1 --reason kernel").requireSuccess();
         assertTrue(on("n2", "fulcrum reboot --status --wait").requireSuccess().contains("done, 1 of 1 nodes done"));
-        assertNotEquals(boot, bootOf("n1"));
+        assertNotEquals(boot, lab.bootOf("n1"));
         Files.writeString(directory.resolve("go"), "");
         on("n2", "fulcrum wait --user root").requireSuccess();
         assertEquals("begins\nkept\nn2\n", Files.readString(directory.resolve("out")));
@@ -87,11 +83,11 @@ class RebootTest {
     @Test
     void failedCheckLeavesTheNodeClosedAndStopsTheReboot() {
         configure("n2", usualCommand() + "reboot.check=echo no disk; exit 3");
-        String boot = bootOf("n1");
+        String boot = lab.bootOf("n1");
         Lab.CommandResult result = on("n1", "fulcrum reboot n2,n1 --wait");
         assertStops("reboot.check has ended with status 3: no disk", result);
         assertTrue(result.text().contains("skipped"), result::text);
-        assertEquals(boot, bootOf("n1"));
+        assertEquals(boot, lab.bootOf("n1"));
         assertTrue(on("n1", "fulcrum nodes").text().contains("n2 is drained"));
         on("n1", "fulcrum undrain n2").requireSuccess();
     }
@@ -111,7 +107,7 @@ class RebootTest {
     @Test
     void cancellationLetsThePresentNodeFinish() {
         configure("n2", usualCommand());
-        String boot = bootOf("n1");
+        String boot = lab.bootOf("n1");
         on(
                         "n1",
                         "fulcrum cordon n2 --reason fan; fulcrum reboot n2,n1; until fulcrum reboot --status | grep -q rebooting; do sleep 0.2; done")
@@ -119,7 +115,7 @@ class RebootTest {
         assertStops("has not ended", on("n1", "fulcrum reboot n1"));
         assertTrue(
                 on("n1", "fulcrum reboot --cancel --wait").requireSuccess().contains("cancelled, 1 of 2 nodes done"));
-        assertEquals(boot, bootOf("n1"));
+        assertEquals(boot, lab.bootOf("n1"));
         assertTrue(on("n1", "fulcrum nodes").text().contains(": fan"));
         on("n1", "fulcrum undrain n2").requireSuccess();
     }

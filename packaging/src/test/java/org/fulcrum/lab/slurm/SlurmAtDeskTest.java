@@ -37,15 +37,11 @@ class SlurmAtDeskTest extends SlurmSite {
         return run("fulcrum jobs | awk '$0 ~ \"" + job.name() + " \" { print $1; exit }'");
     }
 
-    private String boot(String node) {
-        return BatchJob.shell(lab, node, "cut -d ' ' -f 22 /proc/1/stat");
-    }
-
     @Test
     void twoNodesOfAFullClusterAreRebootedWithTheKeyboard() throws IOException {
         try (BusyQueue queue = new BusyQueue(lab, 40);
                 ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
-            List<String> before = List.of(boot("n1"), boot("n2"), boot("n4"));
+            List<String> before = List.of(lab.bootOf("n1"), lab.bootOf("n2"), lab.bootOf("n4"));
             console.read("#card-n1 .slurm-state", "allocated: 2 of 2 CPUs");
             console.read("#figure-queue", "8 of 8 CPUs allocated");
             console.read("#card-n2 .job-chip", "of nobody");
@@ -71,9 +67,9 @@ class SlurmAtDeskTest extends SlurmSite {
             console.see("#card-n2 .node-facts");
             console.pictures("reboot-after");
 
-            assertNotEquals(before.get(0), boot("n1"));
-            assertNotEquals(before.get(1), boot("n2"));
-            assertEquals(before.get(2), boot("n4"));
+            assertNotEquals(before.get(0), lab.bootOf("n1"));
+            assertNotEquals(before.get(1), lab.bootOf("n2"));
+            assertEquals(before.get(2), lab.bootOf("n4"));
             assertNotEquals("", run("squeue -h -t PD"));
             queue.finishAndCheck(Set.of());
             console.press("#screen-events");

@@ -36,9 +36,7 @@ class SlurmRebootTest extends SlurmSite {
     }
 
     private List<String> boots() {
-        return NODES.stream()
-                .map(node -> BatchJob.shell(lab, node, "cut -d ' ' -f 22 /proc/1/stat"))
-                .toList();
+        return NODES.stream().map(lab::bootOf).toList();
     }
 
     @ParameterizedTest

@@ -269,7 +269,7 @@ public final class Node implements AutoCloseable {
                     new JobAdmission(config.name(), jobRules, opened.jobTickets()),
                     forbiddenNodes,
                     slurm,
-                    membership::refreshOwnReport);
+                    membership::reportNow);
             NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation, config.timeouts());
             engine.onEndedMove(archive::moveEnded);
             InetSocketAddress streamPort = new InetSocketAddress(

@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
@@ -34,10 +37,18 @@ final class JobWays {
             byNode.clear();
             origins.clear();
         }
+        // A job may resume before any answer has listed it as stored.
+        Set<String> stored = cluster.snapshot().activities().stream()
+                .filter(move -> move.from().equals(MoveCost.STORAGE))
+                .flatMap(move -> move.job().stream())
+                .collect(Collectors.toSet());
         origins.entrySet()
                 .removeIf(origin -> cluster.jobs()
                         .job(origin.getKey())
-                        .filter(job -> follow(job, origin.getValue()))
+                        .filter(job -> follow(
+                                job,
+                                origin.getValue(),
+                                stored.contains(job.id()) && !job.home().equals(origin.getValue())))
                         .isPresent());
         reboot.nodes().stream()
                 .filter(node -> !node.stage().isFinal())
@@ -52,11 +63,11 @@ final class JobWays {
     }
 
     /** Notes the present place of a job. Returns whether its way has ended. */
-    private boolean follow(JobEntry job, String origin) {
-        boolean wasStored = Optional.ofNullable(
-                        byNode.getOrDefault(origin, Map.of()).get(job.id()))
-                .filter(way -> way.state() == RebootRow.State.WAITING)
-                .isPresent();
+    private boolean follow(JobEntry job, String origin, boolean hasResumed) {
+        boolean wasStored = hasResumed
+                || Optional.ofNullable(byNode.getOrDefault(origin, Map.of()).get(job.id()))
+                        .filter(way -> way.state() == RebootRow.State.WAITING)
+                        .isPresent();
         if (job.isStored()) {
             note(
                     origin,

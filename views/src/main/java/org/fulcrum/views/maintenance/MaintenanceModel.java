@@ -21,7 +21,7 @@ import org.fulcrum.views.plan.PlanModel;
 
 /** Model of the pane that prepares a node for switching off. Does not use JavaFX. */
 public final class MaintenanceModel extends PlanModel {
-    /** What the pane shows. */
+    /** The stages of the pane. */
     enum Stage {
         /** The node has not said yet whether it is being emptied. */
         ASKING,

@@ -31,7 +31,7 @@ final class RebootModel extends PlanModel {
      */
     static final int MAX_ASKED = 8;
 
-    /** What the pane shows. */
+    /** The stages of the pane. */
     enum Stage {
         PLANNING,
         RUNNING,

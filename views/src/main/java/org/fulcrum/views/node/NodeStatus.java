@@ -35,11 +35,9 @@ record NodeStatus(SnapshotIndex cluster, String name) {
 
     /** Returns the node as Slurm sees it. */
     Optional<SlurmOverview.Node> slurm() {
-        return cluster.slurm()
-                .node(name)
-                .filter(_ -> cluster.node(name)
-                        .map(node -> LocalSite.contains(cluster, node))
-                        .orElse(true));
+        return cluster.node(name)
+                .map(cluster::inSlurm)
+                .orElseGet(() -> cluster.slurm().node(name));
     }
 
     NodeAvailability availability() {
@@ -53,11 +51,9 @@ record NodeStatus(SnapshotIndex cluster, String name) {
 
     /** Returns the state in one word; empty for an open node with fresh reports. */
     String word() {
-        if (isDown()) {
-            return cluster.downWord(name);
-        }
-        if (cluster.off(name).isPresent()) {
-            return "off";
+        Optional<String> absence = cluster.absenceWord(name);
+        if (absence.isPresent()) {
+            return absence.get();
         }
         return report().map(node -> {
                     if (Freshness.of(node.ageMillis()) == Freshness.SILENT) {

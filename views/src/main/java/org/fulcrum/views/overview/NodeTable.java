@@ -13,7 +13,6 @@ import javafx.scene.layout.StackPane;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
-import org.fulcrum.views.kit.data.LocalSite;
 import org.fulcrum.views.kit.data.NameOrder;
 import org.fulcrum.views.kit.data.RowMark;
 import org.fulcrum.views.kit.data.SlurmText;
@@ -90,21 +89,17 @@ final class NodeTable extends StackPane {
 
     private String slurmLine(NodeSnapshot node) {
         return Optional.ofNullable(cluster)
-                .filter(latest -> LocalSite.contains(latest, node))
-                .flatMap(latest -> latest.slurm().node(node.name()))
+                .flatMap(latest -> latest.inSlurm(node))
                 .map(SlurmText::line)
                 .orElse("");
     }
 
     private String state(NodeSnapshot node) {
-        if (cluster != null && cluster.off(node.name()).isPresent()) {
-            return "off";
-        }
-        return cluster != null && cluster.isDown(node.name())
-                ? cluster.downWord(node.name())
-                : Freshness.of(node.ageMillis()) == Freshness.SILENT
+        return Optional.ofNullable(cluster)
+                .flatMap(latest -> latest.absenceWord(node.name()))
+                .orElseGet(() -> Freshness.of(node.ageMillis()) == Freshness.SILENT
                         ? "silent"
-                        : Formats.availability(node.availability());
+                        : Formats.availability(node.availability()));
     }
 
     private RowMark mark(NodeSnapshot node) {

@@ -154,6 +154,14 @@ public final class Heartbeat implements AutoCloseable {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Sends an urgent report from the calling thread, so that the report has left when this method returns. */
+    void reportNow() {
+        if (!clusterState.hasDeparted()) {
+            NodeReport report = changed();
+            controlPlane.sendReport(report, recipients(report), true);
+        }
+    }
+
     private synchronized NodeReport changed() {
         changes++;
         return refreshOwnReport();

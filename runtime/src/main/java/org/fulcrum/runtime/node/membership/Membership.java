@@ -153,6 +153,13 @@ public final class Membership implements AutoCloseable {
         }
     }
 
+    /** Sends a report before it returns, after a change that others must know even if this machine then fails. */
+    public void reportNow() {
+        if (heartbeat.isDone()) {
+            heartbeat.join().reportNow();
+        }
+    }
+
     /** Updates what this member knows about itself, without waiting for the next heartbeat. */
     public void refreshOwnReport() {
         if (heartbeat.isDone()) {

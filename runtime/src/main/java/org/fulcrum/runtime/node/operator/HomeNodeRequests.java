@@ -59,7 +59,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     private final JobAdmission jobAdmission;
     private final ForbiddenNodes forbiddenNodes;
     private final SlurmAdmission slurm;
-    private final Runnable refreshOwnReport;
+    private final Runnable reportNow;
     private final ManualMoveHold manualMoves = new ManualMoveHold();
 
     public HomeNodeRequests(
@@ -71,10 +71,10 @@ public final class HomeNodeRequests implements PeerRequestHandler {
             JobAdmission jobAdmission,
             ForbiddenNodes forbiddenNodes,
             SlurmAdmission slurm,
-            Runnable refreshOwnReport) {
+            Runnable reportNow) {
         this.slurm = slurm;
         this.forbiddenNodes = forbiddenNodes;
-        this.refreshOwnReport = refreshOwnReport;
+        this.reportNow = reportNow;
         this.jobAdmission = jobAdmission;
         this.inputs = inputs;
         this.nodeDrain = nodeDrain;
@@ -145,8 +145,8 @@ public final class HomeNodeRequests implements PeerRequestHandler {
             throws OperatorException {
         caller.require(Action.of(order));
         NodeAvailability changed = slurm.afterOrder(nodeDrain.changeAvailability(order, reason, caller.toString()));
-        // Placement reads the node's own report. The next heartbeat may come after the caller's next command.
-        refreshOwnReport.run();
+        // The next heartbeat may come after the caller's next command, and after a failure of this machine.
+        reportNow.run();
         return changed;
     }
 

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.job.JobName;
+import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
 
@@ -31,6 +32,7 @@ import org.fulcrum.runtime.api.reboot.RebootStage;
 public final class SnapshotIndex {
     private final ClusterSnapshot snapshot;
     private final List<NodeSnapshot> nodes;
+    private final List<NodeSnapshot> allNodes;
     private final Map<String, NodeSnapshot> nodesByName = new HashMap<>();
     private final Map<String, NodeLoss> losses = new HashMap<>();
     private final Map<ProcessKey, String> lostWith = new HashMap<>();
@@ -73,6 +75,7 @@ public final class SnapshotIndex {
         details.reboot().nodes().stream()
                 .filter(node -> details.reboot().isRunning() && !node.stage().isFinal())
                 .forEach(node -> rebootStages.put(node.name(), node.stage()));
+        allNodes = withAbsentNodes();
         unreachableWith = snapshot.unreachablePrograms();
         int away = 0;
         for (ProcessSnapshot program : snapshot.processes()) {
@@ -124,6 +127,11 @@ public final class SnapshotIndex {
     /** Returns the state of a node that is down, for people: "not responding" or "dead". */
     public String downWord(String node) {
         return loss(node).map(NodeLoss::word).orElse("dead");
+    }
+
+    /** Returns the state of a node that is down or off, for people. */
+    public Optional<String> absenceWord(String node) {
+        return isDown(node) ? Optional.of(downWord(node)) : off(node).map(_ -> "off");
     }
 
     /** Returns whether a node does not respond, but is not known to be dead. */
@@ -208,6 +216,11 @@ public final class SnapshotIndex {
         return slurm;
     }
 
+    /** Returns a node as Slurm sees it. Nodes of other sites may have the same names as Slurm's. */
+    public Optional<SlurmOverview.Node> inSlurm(NodeSnapshot node) {
+        return slurm.node(node.name()).filter(_ -> LocalSite.contains(this, node));
+    }
+
     /** Returns the node that answers questions about Slurm. */
     public Optional<String> slurmNode() {
         return SlurmIndex.askedNode(snapshot, details.jobs());
@@ -232,6 +245,10 @@ public final class SnapshotIndex {
      * Returns {@link #nodes} with the nodes that are off or were forgotten after their death. These have no figures.
      */
     public List<NodeSnapshot> allNodes() {
+        return allNodes;
+    }
+
+    private List<NodeSnapshot> withAbsentNodes() {
         Map<String, String> siteByAbsent = new HashMap<>();
         losses.values().forEach(loss -> siteByAbsent.put(loss.node(), loss.site()));
         off.values().forEach(node -> siteByAbsent.put(node.node(), node.site()));
@@ -244,7 +261,7 @@ public final class SnapshotIndex {
                             - 1,
                     absent);
         });
-        return all;
+        return List.copyOf(all);
     }
 
     private static NodeSnapshot withoutFigures(String name, String site) {

@@ -99,9 +99,7 @@ final class NodeFacts extends GridPane {
         memoryPressure.show(node.memoryPressurePercent());
         ioPressure.show(node.ioPressurePercent());
         demand.showAllocated(card.allocatedProcessors());
-        memory.showAllocated(card.slurm()
-                .map(state -> (double) state.allocatedBytes() / Math.max(1, node.memoryTotalBytes()))
-                .orElse(0.0));
+        memory.showAllocated(card.allocatedMemory());
         slurm.setText(card.slurm().map(SlurmText::line).orElse(""));
         List.of(slurmWord, slurm).forEach(label -> label.setVisible(card.slurm().isPresent()));
         // To save work, the text is built only while the tooltip is visible.

@@ -117,7 +117,8 @@ final class TilePainter {
         }
         if (!card.isAbsent() && !silent) {
             double top = at.getMaxY() - EDGE - 1 - BAR_HEIGHT;
-            bar(canvas, left, top, width, node.memoryUsedFraction(), Ink.MEMORY);
+            bar(canvas, left, top, width, card.allocatedMemory(), Ink.ALLOCATED);
+            fill(canvas, left, top, width, node.memoryUsedFraction(), Ink.MEMORY);
             if (card.slurm().isPresent()) {
                 bar(canvas, left, top - BAR_HEIGHT - 2, width, card.allocatedProcessors(), Ink.ALLOCATED);
             }
@@ -130,10 +131,13 @@ final class TilePainter {
     }
 
     private void bar(GraphicsContext canvas, double left, double top, double width, double part, Ink ink) {
-        canvas.setFill(paint(Ink.TRACK));
-        canvas.fillRect(left, top, width, BAR_HEIGHT);
+        fill(canvas, left, top, width, 1, Ink.TRACK);
+        fill(canvas, left, top, width, part, ink);
+    }
+
+    private void fill(GraphicsContext canvas, double left, double top, double width, double part, Ink ink) {
         canvas.setFill(paint(ink));
-        canvas.fillRect(left, top, Math.rint(width * part), BAR_HEIGHT);
+        canvas.fillRect(left, top, Math.rint(width * Math.min(1, part)), BAR_HEIGHT);
     }
 
     /** Draws the frame of the selected tile, or of the target of a drag. */
@@ -171,8 +175,10 @@ final class TilePainter {
                         : Formats.count(OutageText.lost(loss).size()) + " lost")
                 .orElseGet(() -> availability.isOpen()
                         ? card.slurm()
-                                .map(slurm -> PlainText.of(slurm.state()) + " " + slurm.allocatedProcessors() + "/"
-                                        + slurm.processors())
+                                .map(slurm -> PlainText.of(slurm.state()
+                                        + (slurm.reason().isEmpty()
+                                                ? " " + slurm.allocatedProcessors() + "/" + slurm.processors()
+                                                : ": " + slurm.reason())))
                                 .orElse(Formats.quantity(card.processes().size(), "program"))
                         : availability.word());
     }

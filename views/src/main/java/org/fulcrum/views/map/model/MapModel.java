@@ -68,6 +68,12 @@ public final class MapModel {
             return trouble == Trouble.NOT_RESPONDING;
         }
 
+        /** Returns the part of the memory that Slurm has allocated. */
+        public double allocatedMemory() {
+            return slurm.map(state -> (double) state.allocatedBytes() / Math.max(1, node.memoryTotalBytes()))
+                    .orElse(0.0);
+        }
+
         /** Returns the state of a node that is down, for people. */
         public String downWord() {
             return loss.map(NodeLoss::word).orElse("");
@@ -213,7 +219,7 @@ public final class MapModel {
                 loss,
                 Trouble.of(node, cluster),
                 cluster.off(node.name()),
-                LocalSite.contains(cluster, node) ? cluster.slurm().node(node.name()) : Optional.empty());
+                cluster.inSlurm(node));
     }
 
     private List<Lane> lanesOf(List<SiteSnapshot> sites, List<Card> all) {
